@@ -272,5 +272,5 @@ def test_it_can_be_read_during_an_outage(tab: Browser, tmp_path: Path) -> None:
                     until(lambda more=more: not more or "req/s" in page.text())  # type: ignore[misc]
                     assert page.text("#alerts").count("the summary of ErrorBudgetBurn") == 1
                     tab.check_look(scheme)
-                    assert "rollback.yml" in page.text("#alerts"), "the runbook is there"
+                    assert "<environment> rollback" in page.text("#alerts"), "the runbook is there"
                     tab.picture(PICTURES / f"{name}-{scheme}-{size}.png", whole=True)

@@ -540,7 +540,8 @@ def test_the_history_tells_another_description_from_other_settings(world, street
     world.items["shop"]["replicas"] = 5
     street.site()
     street.module("release", **street.at, revision="1")
-    changes = ["shop v1.0.0-rc.1", "shop v1.0.0-rc.1 with another service spec", "settings", "back to revision 1, shop v1.0.0-rc.1 with another description"]
+    respecified = "shop v1.0.0-rc.1 with another service spec"
+    changes = ["shop v1.0.0-rc.1", respecified, "settings", f"back to revision 1, {respecified}"]
     assert [each["change"] for each in reversed(street.status()["releases"])] == changes
 
 
