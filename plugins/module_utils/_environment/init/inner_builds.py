@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 _NAMES = (*preferred.DOCKERFILES, *building.NAMES)
-_WITH_A_SUFFIX = re.compile(r"(?:Docker|Container)file[.-](?!.*ignore)([\w-]+)")
+_WITH_A_SUFFIX = re.compile(r"(?:Docker|Container)file[.-]([\w-]+)")
 _LISTED = 8
 
 
@@ -44,7 +44,7 @@ def dockerfile_for(project: Project, found: Rendered, name: str, manifests: str)
     A score.yaml lies in the context of its build. So raise ``InvalidInput`` with the commands for other contexts.
     """
     folder = project.folder
-    builds = _builds(folder)
+    builds = [*_builds(folder), *_builds_with_a_suffix(folder, found.own_images)]
     has_program = bool(Source(folder, ".").language)
     matches = _matches(builds, found.own_images, has_program)
     main = matches.get(found.repository)
@@ -84,9 +84,13 @@ def _name_other_images(project: Project, builds: Mapping[str, _Build]) -> None:
 def _builds(folder: Folder) -> list[_Build]:
     inner = [posixpath.dirname(file) for file in folder.files if posixpath.basename(file) in _NAMES]
     files = [folder.first(below, *_NAMES) for below in dict.fromkeys(inner) if not preferred.is_for_development(below)]
-    suffixed = [file for file in folder.files if _WITH_A_SUFFIX.fullmatch(file)]
-    at_the_top = [_Build(file, ".") for file in suffixed if not preferred.is_for_development(file)]
-    return [*(_Build(file, _context(folder, file)) for file in files), *at_the_top]
+    return [_Build(file, _context(folder, file)) for file in files]
+
+
+def _builds_with_a_suffix(folder: Folder, own_images: Sequence[str]) -> list[_Build]:
+    """The suffix must name an image: Dockerfile.test or Dockerfile.base builds none that runs."""
+    builds = [_Build(file, ".") for file in folder.files if _WITH_A_SUFFIX.fullmatch(file)]
+    return [build for build in builds if any(map(build.is_named_like, own_images))]
 
 
 def _context(folder: Folder, file: str) -> str:

@@ -171,6 +171,11 @@ def test_dockerfiles_with_the_names_of_images_are_used_or_named(tmp_path):
     assert "Dockerfile.worker: is not built" in app.said
 
 
+def test_a_dockerfile_with_another_suffix_builds_no_service(tmp_path):
+    files = {"Dockerfile.test": DOCKERFILE, "k8s/all.yaml": text(deployment())}
+    assert Application.of(tmp_path, files).init().score()["containers"]["app"]["image"] == f"{IMAGE}:1"
+
+
 def test_an_address_with_the_old_namespace_is_named_and_gets_no_egress(tmp_path):
     address = {"env": [{"name": "SELF", "value": "http://shop.notes.svc.cluster.local"}]}
     said = " ".join(init(tmp_path, deployment(container=address), service()).said.split())
