@@ -28,16 +28,16 @@ quick:
   lint:
     command: scripts/lint --quick
     reads: ["*"]
-    cost: 61 # measured
+    cost: 73 # measured
   unit:
     command: pytest -q --numprocesses=auto --dist=loadfile -m "not slow"
     reads: ["*"]
-    cost: 344 # measured
+    cost: 632 # measured
   molecule:
     command: molecule test
     runs: [molecule/default, molecule/*/vars.yml]
     cleanup: molecule destroy
-    cost: 453 # measured
+    cost: 656 # measured
     fresh: 700
 
 # Every suite reads these.
@@ -73,11 +73,11 @@ suites:
   documentation:
     command: scripts/lint docs links
     reads: ["*.md", docs, plugins/doc_fragments, plugins/filter, plugins/lookup, plugins/modules, roles/*/meta, scripts/site]
-    cost: 70 # measured
+    cost: 82 # measured
   go-vet:
     command: scripts/lint go-vet
     reads: ["*.go", "*/go.mod"]
-    cost: 11 # measured
+    cost: 13 # measured
     fresh: 80
   sanity:
     command: make sanity
@@ -112,7 +112,7 @@ suites:
     cost: 93 # measured
   unit-simulator:
     slow: [tests/unit/simulator]
-    cost: 208 # measured
+    cost: 229 # measured
   unit-certificates:
     slow:
       - benchmarks/certificates
@@ -135,7 +135,7 @@ suites:
       - tests/unit/module_utils/_images/signing
       - tests/unit/roles/test_image.py
       - tests/unit/test_promotion_between_accounts.py
-    cost: 700
+    cost: 1087 # measured
   unit-release:
     slow:
       - benchmarks/load
@@ -191,7 +191,7 @@ suites:
     cost: 215 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_operations/backup]
-    cost: 830
+    cost: 755 # measured
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     reads: ["*.md"]
@@ -212,11 +212,11 @@ suites:
       - tests/unit/roles/test_log_agent.py
       - tests/unit/roles/test_observability.py
       - tests/unit/roles/test_otlp.py
-    cost: 68 # measured
+    cost: 71 # measured
     fresh: 250
   go-agents:
     command: pytest -q --numprocesses=0 tests/unit/roles/test_go_programs.py -k "agents or kubestate"
-    cost: 11 # measured
+    cost: 3 # measured
     fresh: 30
   unit-go:
     slow: [tests/unit/roles/test_go_*.py]
@@ -229,28 +229,28 @@ suites:
     fresh: 40
 
   # --- roles, with their deep checks
-  amqp: {scenario: amqp, cost: 90} # measured
+  amqp: {scenario: amqp, cost: 94} # measured
   backup: {scenario: backup, cost: 20} # measured
   charts: {scenario: charts, cost: 28} # measured
-  eks: {scenario: eks, reads: [roles/eks/README.md], cost: 90}
-  image: {scenario: image, reads: [roles/image/README.md], cost: 145}
-  ingress: {scenario: ingress, reads: [roles/ingress/README.md], cost: 275}
-  ingress_aws: {scenario: ingress_aws, cost: 81} # measured
-  mysql: {scenario: mysql, cost: 42} # measured
+  eks: {scenario: eks, reads: [roles/eks/README.md], cost: 95} # measured
+  image: {scenario: image, reads: [roles/image/README.md], cost: 110} # measured
+  ingress: {scenario: ingress, reads: [roles/ingress/README.md], cost: 225} # measured
+  ingress_aws: {scenario: ingress_aws, cost: 31} # measured
+  mysql: {scenario: mysql, cost: 52} # measured
   observability:
     scenario: observability
     reads: [roles/observability/README.md]
     cost: 125
     fresh: 400 # compiles metrics-server
-  postgres: {scenario: postgres, reads: [roles/postgres/README.md], cost: 240}
-  postgres_aws: {scenario: postgres_aws, cost: 72} # measured
+  postgres: {scenario: postgres, reads: [roles/postgres/README.md], cost: 139} # measured
+  postgres_aws: {scenario: postgres_aws, cost: 30} # measured
   redis: {scenario: redis, cost: 24} # measured
-  registry: {scenario: registry, reads: [roles/registry/README.md], cost: 50}
+  registry: {scenario: registry, reads: [roles/registry/README.md], cost: 43} # measured
   registry_aws: {scenario: registry_aws, cost: 37} # measured
   release: {scenario: release, cost: 142} # measured
   s3: {scenario: s3, cost: 49, fresh: 300} # measured; compiles the server
-  secrets: {scenario: secrets, reads: [roles/secrets/README.md], cost: 55}
-  secrets_aws: {scenario: secrets_aws, cost: 37} # measured
+  secrets: {scenario: secrets, reads: [roles/secrets/README.md], cost: 40} # measured
+  secrets_aws: {scenario: secrets_aws, cost: 45} # measured
   kind-packages:
     scenario: kind
     env: {SLIPWAY_NODE_IMAGE: packages}
@@ -277,22 +277,22 @@ suites:
   site:
     scenario: site
     alone: true
-    cost: 1400
+    cost: 721 # measured
   promotion:
     scenario: promotion
-    cost: 1118 # measured
+    cost: 444 # measured
   walkthrough:
     command: pytest -q --numprocesses=0 --exitfirst tests/walkthrough
     cleanup: pytest -q --numprocesses=0 tests/walkthrough -k Remove
     runs: [examples/tally, slipway] # the page's commands
     reads: [docs/start/first-service.md]
-    cost: 219 # measured
+    cost: 381 # measured
   tutorial:
     command: pytest -q --numprocesses=0 --exitfirst tests/tutorial
     cleanup: pytest -q --numprocesses=0 tests/tutorial -k removal
     runs: [examples/project, slipway] # the page's commands
     reads: [docs/start/tutorial.md]
-    cost: 800
+    cost: 769 # measured
     fresh: 60
   ordinary-machine:
     command: pytest -q --numprocesses=0 --exitfirst --durations=0 tests/ordinary_machine
@@ -367,7 +367,7 @@ suites:
   pages:
     command: make page-test
     reads: [scripts/site/scorer.js]
-    cost: 173 # measured
+    cost: 119 # measured
     fresh: 100
   login:
     command: make login-test
@@ -443,7 +443,7 @@ suites:
   failed-releases:
     command: pytest -q --numprocesses=0 tests/failed_releases && tests/remove failed_releases
     cleanup: tests/remove failed_releases
-    cost: 953 # measured
+    cost: 1306 # measured
   backups:
     command: pytest -q --numprocesses=0 tests/backups && tests/remove backups
     cleanup: tests/remove backups
