@@ -129,7 +129,7 @@ def found():
         ([f"{CORE}/_operations/backup/restore/save.py"], ["unit-backup", "backup"]),
         (["roles/ingress/defaults/main.yml"], ["ingress", "ingress_aws"]),
         (["roles/redis/tasks/main.yml", f"{CORE}/_delivery/gates/soak.py"], ["redis", "unit-promotion"]),
-        (["playbooks/promote.yml"], ["unit-promotion"]),
+        (["playbooks/promote.yml"], ["unit-playbooks", "unit-promotion"]),  # equally near, so the cheaper is first
     ],
 )
 def test_the_own_tests_of_a_change_come_first(found, changed, first):
