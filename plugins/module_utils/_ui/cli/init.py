@@ -37,12 +37,21 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     own = project / environments[environment] if environment in environments else None
     manifests = line.options.get("manifests", "")
     manifests = manifests if manifests in ("", own_manifests.NONE) else _inside(folder, manifests)
-    image = line.options.get("image", "")
+    choices = Choices(
+        name=name,
+        files=files,
+        dockerfile=dockerfile,
+        profiles=lists["profile"],
+        keep=lists["keep"],
+        skip=lists["skip"],
+        manifests=manifests,
+        image=line.options.get("image", ""),
+    )
     found = plan.make(
         project,
         own,
         folder,
-        Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"], manifests, image),
+        choices,
         _ask if os.isatty(0) and os.isatty(1) and not check else None,
     )
     if not check:
