@@ -41,11 +41,6 @@ class Traffic:
     services: Collection[str]
     rules: Sequence[Rule]
 
-    @classmethod
-    def of(cls, objects: Sequence[Found], services: Collection[str]) -> Traffic:
-        entrances = [found for found in objects if found.kind in ingress_rules.KINDS]
-        return cls(services, [rule for found in entrances for rule in ingress_rules.rules(found)])
-
     def own(self, rules: Sequence[Rule]) -> list[Rule]:
         return [rule for rule in rules if rule.service in self.services]
 

@@ -45,6 +45,11 @@ def rules(found: Found) -> list[Rule]:
     return list(_of_ingress(found) if found.kind == "Ingress" else _of_http_route(found))
 
 
+def all_rules(objects: Sequence[Found]) -> list[Rule]:
+    """Return the rules of each Ingress and HTTPRoute among these objects."""
+    return [rule for found in objects if found.kind in KINDS for rule in rules(found)]
+
+
 def losses(found: Found) -> Iterator[str]:
     """Name each setting that routes would not keep, and that is not known to let everybody in."""
     own_rules = rules(found)

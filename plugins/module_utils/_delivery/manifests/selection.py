@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, credentials, pods, shapes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, credentials, ingress_rules, pods, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Tool
@@ -43,7 +43,7 @@ def select(rendering: Rendering, setting: Setting, files: Mapping[str, bytes], v
     again = [_in_todays_version(each) for each in rendering.again]
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
     services = {setting.service} | {each.name for each in found if _leads_to(each, kept)}
-    traffic = advice.Traffic.of(found, services)
+    traffic = advice.Traffic(services, ingress_rules.all_rules(found))
     findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
     findings += _of_omitted([each for each in found if each not in kept], wanted, setting, files, traffic)
     sound = []

@@ -34,7 +34,7 @@ def ports(draft: Draft, rendered: Rendered) -> None:
 def describe(draft: Draft, rendered: Rendered) -> None:
     """Write the routes of production. They hold in each environment, so the conditions of all variants count."""
     ours = {found.name for found in rendered.services}
-    in_production = _rules([found for found in rendered.of_kind(*ingress_rules.KINDS) if found in rendered.production])
+    in_production = ingress_rules.all_rules(rendered.production)
     own = [rule for rule in in_production if rule.service in ours]
     for rule in own:
         if rule.has_plain_path:
@@ -47,10 +47,6 @@ def describe(draft: Draft, rendered: Rendered) -> None:
             exposure.ask_if_public(draft, reasons, may_log_in=False)
     elif draft.ports:
         _offer(draft, reasons or ["the files for production have no Ingress that leads to it"])
-
-
-def _rules(entrances: Sequence[Found]) -> list[Rule]:
-    return [rule for found in entrances for rule in ingress_rules.rules(found)]
 
 
 def _share_the_host(draft: Draft, own: Sequence[Rule], of_siblings: Sequence[Rule]) -> None:
