@@ -64,6 +64,21 @@ def name_of(image: str) -> str:
     return image.partition("@")[0].rpartition("/")[2].partition(":")[0].lower()
 
 
+def ends_with(image: str, name: str) -> bool:
+    """Tell whether the image's name ends with these whole words: `shop_api` ends with `api`, and `rapi` does not."""
+    return _words(name_of(image)).endswith(_words(name))
+
+
+def contains(image: str, name: str) -> bool:
+    """Tell whether the image's name has these whole words anywhere."""
+    return _words(name) in _words(name_of(image))
+
+
+def _words(name: str) -> str:
+    words = re.findall("[a-z0-9]+", name.lower())
+    return f"-{'-'.join(words)}-"
+
+
 def known(image: str) -> Known:
     return next((each for each in TABLE if re.fullmatch(each.names, name_of(image))), UNKNOWN)
 

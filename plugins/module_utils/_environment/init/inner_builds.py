@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, dockerfile, images, preferred
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note, Project, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note, Project
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.rendered import Rendered
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
@@ -35,7 +35,7 @@ class _Build:
     def is_named_like(self, image: str) -> bool:
         suffixed = _WITH_A_SUFFIX.fullmatch(self.file)
         name = suffixed[1] if suffixed else posixpath.basename(posixpath.dirname(self.file))
-        return f"-{label(images.name_of(image), 200)}".endswith(f"-{label(name, 200)}")
+        return images.ends_with(image, name)
 
 
 def dockerfile_for(project: Project, found: Rendered, name: str, manifests: str) -> str:

@@ -45,10 +45,9 @@ def _release(project: Project, candidate: Candidate) -> str:
 def _image_named_like(project: Project, name: str, own_images: Sequence[str]) -> str:
     """Guess nothing: with the wrong image, the folder's build would get another program's settings and routes."""
     folder = project.folder.root.name
-    words = {image: f"-{label(images.name_of(image), 200)}-" for image in own_images}
-    for wanted in (name, label(folder)):
-        ending = [image for image in own_images if words[image].endswith(f"-{wanted}-")]
-        containing = [image for image in own_images if f"-{wanted}-" in words[image]]
+    for wanted in (name, folder):
+        ending = [image for image in own_images if images.ends_with(image, wanted)]
+        containing = [image for image in own_images if images.contains(image, wanted)]
         fitting = ending or containing
         if len(fitting) == 1:
             return fitting[0]
