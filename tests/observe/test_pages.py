@@ -96,7 +96,7 @@ def test_the_start_page_shows_an_outage_and_leads_to_its_traces(world: World, ta
                 tab.value("document.querySelectorAll('details').forEach(each => each.open = false)")
                 tab.picture(PICTURES / f"start-{scheme}-{size}.png", whole=True)
                 tab.check_look(scheme)
-        assert "rollback.yml" in page.text("#alerts"), "the runbook is there"
+        assert "<environment> rollback" in page.text("#alerts"), "the runbook is there"
     finally:
         back = int(time.time())
         world.kubectl("scale", f"--namespace={world.namespace}", "deployment/hello", "--replicas=2")
