@@ -64,7 +64,7 @@ class Fence:
         for _ in range(_PAUSES):
             news = self.news()
             if news and news.lost:
-                raise LeaseLost(f"this run lost the Lease of its environment, and changes nothing more: {news.lost}. See status.yml before you repeat it")
+                raise LeaseLost(f"this run lost the Lease of its environment, and changes nothing more: {news.lost}. Run `status.yml` before you repeat it")
             if news is None or not writes or news.valid(self.clock):
                 return
             self.clock.sleep(_PAUSE)

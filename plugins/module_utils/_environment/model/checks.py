@@ -63,7 +63,7 @@ def renamed(settings: Settings, name: str) -> list[Problem]:
     if not settings.runs_cluster or not name.endswith(end) or name == settings.embedded_name:
         return []
     project = name.removesuffix(end).removeprefix("slipway").removeprefix("-")
-    remedy = f'write slipway_project: "{project}"; you can change it after teardown.yml'
+    remedy = f'write slipway_project: "{project}"; you can change it after `teardown.yml`'
     return [Problem("slipway_project", f"the embedded cluster exists as {name} and keeps that name", remedy)]
 
 

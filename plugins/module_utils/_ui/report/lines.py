@@ -94,7 +94,7 @@ def of_summary(summary: Result, changes: Sequence[Change], check_mode: bool) -> 
         "",
         f"{summaries.headline(summary['environment'], url or summary['url'], check_mode, answers)} (took {took})",
         *(f"  {line}" for line in summaries.rows(listed, answers, summaries.brief)),
-        *([f"  and {len(services) - len(shown)} more services, which status.yml lists"] if len(shown) < len(services) else []),
+        *([f"  and {len(services) - len(shown)} more services, which `status.yml` lists"] if len(shown) < len(services) else []),
         *(f"  note: {note}" for note in summary["notes"]),
         *(f"  try: {step}" for step in summary["next_steps"][: None if is_first else STEPS]),
     ]

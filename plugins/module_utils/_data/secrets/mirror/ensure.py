@@ -159,7 +159,7 @@ def put_back(folder: Folder, saved: Mapping[str, Former], over: bool) -> Iterato
         seen = folder.read(name, also_gone=True)
         if (over or not seen.version) and put(folder, name, each.entries, each.id, False) and seen.data:
             undo = f"For the value that it had until now: {folder.advice('undo', name, seen.version)}"
-            yield f"{folder.title(name)} in {folder.product} has the saved value again. {undo}, and then site.yml"
+            yield f"{folder.title(name)} in {folder.product} has the saved value again. {undo}, and then `site.yml`"
 
 
 def remove(folder: Folder, for_good: bool, check_mode: bool) -> list[str]:

@@ -52,10 +52,10 @@ def before_commit(
         if leaving:
             names = ", ".join(leaving)
             raise type(error)(
-                f"nothing was written, because {names} would fail without Flagger, unless site.yml prepares that first: {error.message}"
+                f"nothing was written, because {names} would fail without Flagger, unless `site.yml` prepares that first: {error.message}"
             ) from None
         arriving = any(path.endswith("/canary.yaml") for path in files)
-        return [f"before you commit, let site.yml prepare the cluster for Flagger: {error.message}"] if arriving or place.kubeconfig else []
+        return [f"before you commit, let `site.yml` prepare the cluster for Flagger: {error.message}"] if arriving or place.kubeconfig else []
     return warnings
 
 

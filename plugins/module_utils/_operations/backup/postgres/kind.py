@@ -209,7 +209,7 @@ class Postgres:
 
     def _need_server(self) -> None:
         if not server.serves(self._pod()):
-            step = "restore.yml without a service brings back the whole server" if self.absent() else "run `site.yml`"
+            step = "`restore.yml`, without a service, brings back the whole server" if self.absent() else "run `site.yml`"
             raise NotReady(f"the pod {self._namespace}/{server.POD} does not serve; {step}")
 
     def _pod(self) -> Object | None:

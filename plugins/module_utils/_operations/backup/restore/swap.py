@@ -28,7 +28,7 @@ class Swaps:
     def of(cls, context: BackupContext) -> Swaps:
         store = Store.of(context.params["state"])
         if store is None:
-            raise NotFound(f"{context.environment} has no cluster; to rebuild the whole environment, run restore.yml without a service")
+            raise NotFound(f"{context.environment} has no cluster; to rebuild the whole environment, run `restore.yml`, without a service")
         return cls(context, Journal(store), Services(store.client, context.params["services_namespace"], context.progress))
 
     def each(self, parts: Sequence[Part]) -> list[tuple[Kind, Part]]:

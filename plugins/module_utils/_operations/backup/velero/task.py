@@ -83,7 +83,7 @@ def _namespace(client: Client, of_chart: str, check_mode: bool) -> str:
         step = f"choose by {{name: velero, namespace: {found[0]}, install: false}} in slipway_charts"
         raise Conflict(f"Velero runs in the namespaces {' and '.join(found)}: {step}")
     if not check_mode and not (client.kind(_LOCATION.api_version, LOCATION) and (found or client.get(NAMESPACE, None, of_chart))):
-        raise NotFound("this cluster has no Velero: run site.yml with the tag charts, which installs it")
+        raise NotFound("this cluster has no Velero: run `site.yml --tags charts`, which installs it")
     return found[0] if len(found) == 1 else of_chart
 
 

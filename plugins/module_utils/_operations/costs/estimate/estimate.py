@@ -90,7 +90,7 @@ def _with_sleep(request: Request, counted: tuple[Line, ...], today: date) -> Dec
 def _saving(request: Request, whole: Decimal, with_sleep: Decimal | None) -> Iterator[str]:
     if with_sleep is not None and whole:
         less = f"{100 * (whole - with_sleep) / whole:.0f} % less"
-        yield f"with sleep.yml, and awake for {request.awake_hours:g} hours a week, the total is ${with_sleep:,.2f}: {less}"
+        yield f"if it sleeps, and is awake for {request.awake_hours:g} hours a week, the total is ${with_sleep:,.2f}: {less}"
 
 
 def _lines(request: Request, today: date) -> Iterator[Line]:
