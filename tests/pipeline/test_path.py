@@ -9,7 +9,6 @@ downloads and compiled programs stay, to save hours.
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import re
@@ -53,7 +52,8 @@ class Project:
         kept = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "AWS_"))}
         path = {"PATH": f"{sys.prefix}/bin:{os.environ['PATH']}", "ANSIBLE_COLLECTIONS_PATH": str(collections)}
         who = {f"GIT_{role}_{key}": value for role in ("AUTHOR", "COMMITTER") for key, value in (("NAME", "ada"), ("EMAIL", "ada@example.org"))}
-        self._environ = kept | path | who | SHELL_EXECUTOR
+        offline = {"GIT_ALLOW_PROTOCOL": "file"}  # a job that misses its packages must not clone the collection's URL
+        self._environ = kept | path | who | offline | SHELL_EXECUTOR
         self.types("ansible-galaxy", "collection", "install", "--offline", "--collections-path", collections, built_file(folder), folder=folder)
         self.types("ansible-playbook", "slipway.platform.new", "-e", "path=shop", folder=folder)
         self._configure(json.loads(free_ports()))
@@ -135,7 +135,8 @@ class Project:
     def _install(self, home: Path) -> None:
         """Provide what ``scripts/deliver`` would install, under the name that it looks for. Another test covers the installation."""
         wanted = b"".join((self.repository / name).read_bytes() for name in ("requirements.txt", "requirements.yml"))
-        packages = home / "packages" / hashlib.sha256(wanted).hexdigest()[:16]
+        key = subprocess.check_output(["git", "hash-object", "--stdin"], input=wanted).decode()
+        packages = home / "packages" / key[:16]
         packages.mkdir(parents=True)
         (packages / "bin").symlink_to(Path(sys.prefix, "bin"))
         (packages / "collections").symlink_to(self.folder / "collections")
