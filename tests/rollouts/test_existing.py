@@ -33,7 +33,7 @@ def kubectl(*arguments):
 
 
 def version(name, **variables):
-    return service(name, {"TRACES": "on", **variables}, weights=[25], load=20)
+    return service(name, {"TRACES": "on", "LOGS": "on", **variables}, weights=[25], load=20)
 
 
 @pytest.fixture(scope="module")

@@ -6,6 +6,7 @@ FAILS: the share that gets status 500. SLOW: seconds that each request takes lon
 requests. GROWS: memory in KiB that each request leaves behind. CLOSES: the share that closes its connection. ANSWER: another text in the response.
 AFTER, UNTIL: seconds from the start until the faults begin, and until they end. WORK: seconds of computing for each request. STARTS: seconds until the
 program serves requests. TRACES: it reports a span for each request that the gateway traces.
+LOGS: it prints the id of each request that has one.
 """
 
 from __future__ import annotations
@@ -40,6 +41,8 @@ async def connection(reader: asyncio.StreamReader, writer: asyncio.StreamWriter)
             headers = f"Content-Length: {len(body)}\r\nX-Version: {VERSION}\r\nConnection: {'close' if closes else 'keep-alive'}"
             writer.write(f"HTTP/1.1 {status} {reason}\r\n{headers}\r\n\r\n".encode() + body)
             await writer.drain()
+            if "LOGS" in os.environ and (request_id := re.search(rb"(?i)x-request-id: (\S+)", head)):
+                print(request_id[1].decode())
             if "TRACES" in os.environ and (parent := re.search(r"traceparent: 00-(\w+)-(\w+)-01", head.decode("latin-1").lower())):
                 await asyncio.to_thread(report, *parent.groups())
             if closes:
