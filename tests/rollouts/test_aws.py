@@ -7,10 +7,13 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+from collections import Counter
 
 import pytest
 from rollouts.world import service
 from support.tree import CHECKOUT
+
+ACCESS_LOG = CHECKOUT / ".slipway/rehearsal/prod.aws/world/balancers/ingress-gateway/requests"
 
 
 def rehearse(*arguments):
@@ -21,6 +24,12 @@ def rehearse(*arguments):
 def release(playbook, version, variables=None):
     item = service(version, variables, weights=[25], requests=100, load=20)
     return rehearse("--playbook", playbook, "--", "--extra-vars", json.dumps({"slipway_services": [item]}))
+
+
+def responses():
+    """Count the load balancer's responses by node and status. Its log is deleted with the rehearsal."""
+    requests = [json.loads(line) for line in ACCESS_LOG.read_text().split("\n")[:-1]]
+    return Counter((each.get("ServiceName"), each.get("ServiceURL"), each["OriginStatus"]) for each in requests)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -41,5 +50,5 @@ def test_a_bad_version_is_rolled_back():
 
 def test_a_good_version_reaches_all_users():
     done = release("playbooks/deploy.yml", "good")
-    assert done.returncode == 0, done.stdout
+    assert done.returncode == 0, f"{done.stdout}\n{responses()}"
     assert re.search(r"25 % of its users .* \d+ requests to the new version, 0\.0 % failed", done.stdout), done.stdout
