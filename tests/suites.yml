@@ -348,11 +348,11 @@ suites:
   playbooks:
     command: make playbooks
     reads: [roles/eks/README.md]
-    cost: 1320
+    cost: 997 # measured
   recipes:
     command: pytest -q --numprocesses=0 tests/recipes -k manual
     reads: [docs/services/own-application.md]
-    cost: 400
+    cost: 172 # measured
     fresh: 200
   recipes-tools:
     command: pytest -q --numprocesses=0 tests/recipes -k another_tool
@@ -463,7 +463,7 @@ suites:
   observe:
     command: make observe-test
     cleanup: tests/remove observe
-    cost: 765 # measured
+    cost: 931 # measured
     fresh: 500 # compiles metrics-server
   stack:
     command: make stack-test
@@ -473,7 +473,7 @@ suites:
   rollouts-commands:
     command: make rollout-test ARGS="-k 'not test_versions.py and not test_aws.py'"
     <<: &rollouts {cleanup: tests/remove rollouts, runs: [tests/rollouts]}
-    cost: 891 # measured
+    cost: 1351 # measured
   rollouts-faults:
     command: make rollout-test ARGS="-k test_versions.py"
     <<: *rollouts
@@ -481,7 +481,7 @@ suites:
   rollouts-aws:
     command: pytest -q --numprocesses=0 tests/rollouts/test_aws.py
     cleanup: scripts/rehearse prod --down
-    cost: 793 # measured
+    cost: 1026 # measured
 
   # --- other makers' programs; make neighbours-test runs them all on one cluster
   neighbours-vault:

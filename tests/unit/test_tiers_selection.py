@@ -129,13 +129,18 @@ def found():
         ([f"{CORE}/_operations/backup/restore/save.py"], ["unit-backup", "backup"]),
         (["roles/ingress/defaults/main.yml"], ["ingress", "ingress_aws"]),
         (["roles/redis/tasks/main.yml", f"{CORE}/_delivery/gates/soak.py"], ["redis", "unit-promotion"]),
-        (["playbooks/promote.yml"], ["unit-playbooks", "unit-promotion"]),  # equally near, so the cheaper is first
     ],
 )
 def test_the_own_tests_of_a_change_come_first(found, changed, first):
     nearest = found.selected(changed, nearest_first=True)
     assert [suite.name for suite in schedule.affordable(nearest, schedule.BUDGET)][: len(first)] == first
     assert names(nearest) == names(found.selected(changed))
+
+
+def test_equally_near_suites_come_cheapest_first(found):
+    nearest = found.selected(["playbooks/promote.yml"], nearest_first=True)[:3]
+    assert names(nearest) == {"playbooks", "unit-playbooks", "unit-promotion"}
+    assert nearest == sorted(nearest, key=lambda suite: suite.cost)
 
 
 def test_changes_in_this_checkout(found):
