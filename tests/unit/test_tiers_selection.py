@@ -138,9 +138,13 @@ def test_the_own_tests_of_a_change_come_first(found, changed, first):
 
 
 def test_equally_near_suites_come_cheapest_first(found):
-    nearest = found.selected(["playbooks/promote.yml"], nearest_first=True)[:3]
+    changed = ["playbooks/promote.yml"]
+    selected = found.selected(changed, nearest_first=True)
+    nearest = selected[:3]
     assert names(nearest) == {"playbooks", "unit-playbooks", "unit-promotion"}
     assert nearest == sorted(nearest, key=lambda suite: suite.cost)
+    assert schedule.affordable(selected, schedule.BUDGET)[:2] == nearest[:2]
+    assert names(selected) == names(found.selected(changed))
 
 
 def test_changes_in_this_checkout(found):
