@@ -8,6 +8,7 @@ import re
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.slugs import slug
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.dockerfile import Image
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder
@@ -25,7 +26,7 @@ _OURS = ("dns", "web", "env", "login")
 
 def label(text: str, most: int = 30) -> str:
     """Return a name that Kubernetes takes. It leaves room for a second one: `shop-worker`."""
-    name = re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
+    name = slug(text)
     return (name if len(name) > 1 and name[0].isalpha() else f"app-{name}")[:most].strip("-")
 
 

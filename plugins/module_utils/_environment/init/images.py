@@ -7,6 +7,8 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.slugs import slug
+
 RESOURCE, PROXY, TOOL, SERVER, BASE = "resource", "proxy", "tool", "server", "base"
 
 
@@ -75,8 +77,7 @@ def contains(image: str, name: str) -> bool:
 
 
 def _words(name: str) -> str:
-    words = re.findall("[a-z0-9]+", name.lower())
-    return f"-{'-'.join(words)}-"
+    return f"-{slug(name)}-"
 
 
 def known(image: str) -> Known:

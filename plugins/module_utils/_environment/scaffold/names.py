@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.slugs import slug
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
@@ -34,7 +35,7 @@ def check(name: str, given: bool) -> str:
 
 def suggestion(name: str, taken: set[str]) -> str:
     """Return the usable name that is most like the given one."""
-    plain = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
+    plain = slug(name)
     if len(plain) < 2 or plain[0].isdigit() or plain in taken:
         plain = f"my-{plain or 'service'}"
     return plain[:_LONGEST].rstrip("-")

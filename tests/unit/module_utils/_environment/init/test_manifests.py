@@ -153,6 +153,16 @@ def test_no_image_is_guessed_for_a_folder_with_another_name(tmp_path):
         assert (score["metadata"]["name"], key(score)["image"]) == (name, f"acme/blog-{name}")
 
 
+@pytest.mark.parametrize(("folder", "image"), [("2048", "acme/game-2048"), ("Score_Board", "acme/game-score-board")])
+def test_a_folder_finds_its_image_although_no_service_could_have_its_name(tmp_path, folder, image):
+    programs = deployment("game", {"image": image}), deployment("api", {"image": "acme/game-api-12048"})
+    manifests = text(*programs, service("game"), service("api"))
+    app = Application.of(tmp_path, {"k8s/all.yaml": manifests, f"{folder}/Dockerfile": DOCKERFILE})
+    repository(tmp_path)
+    app.init("--manifests", "../k8s", folder=f"shop/{folder}")
+    assert key(app.score(folder))["image"] == image
+
+
 @pytest.mark.parametrize(("host_of_api", "expected"), [("blog.example.com", "blog"), ("api.example.com", None)])
 def test_services_that_had_one_host_keep_it(tmp_path, host_of_api, expected):
     entrances = entrance("web", "blog.example.com", "/", "web"), entrance("api", host_of_api, "/api", "api")
