@@ -36,6 +36,8 @@ _EXPORTS = {
     "uv.lock": ("'uv<1'", "uv export --frozen --no-dev --no-emit-project"),
     "poetry.lock": ("'poetry<3' 'poetry-plugin-export<2'", "poetry export"),
     "Pipfile.lock": ("'pipenv<2028'", "pipenv requirements --hash"),
+    # Pipenv reads the standard lock file of any tool. `pip install -r pylock.toml` is experimental.
+    "pylock.toml": ("'pipenv>=2027,<2028'", "pipenv requirements --hash"),
 }
 _SITES = {
     "react-scripts|@docusaurus/core": "build",
@@ -114,10 +116,18 @@ def _numbers(version: str) -> list[int]:
     return [int(each) for each in version.split(".")]
 
 
+def _python_version(draft: Draft) -> str:
+    source = draft.source
+    if file := source.first(".python-version", "runtime.txt", "Pipfile"):
+        return _version(draft, source.text(file), r"(?:\A|python-|python_version = \")(3\.[0-9]{1,2})")
+    lock = source.text("pylock.toml")
+    header = lock.partition("[[packages]]")[0]  # each package may name its own versions
+    return _version(draft, header, r"requires-python = \"(?:>=|==|~=) ?(3\.[0-9]{1,2})")
+
+
 def _python(draft: Draft, port: int) -> _Recipe:
     source = draft.source
-    named = source.text(source.first(".python-version", "runtime.txt", "Pipfile"))
-    base = _IMAGES["python"].format(_version(draft, named, r"(?:\A|python-|python_version = \")(3\.[0-9]{1,2})"))
+    base = _IMAGES["python"].format(_python_version(draft))
     if source.needs("psycopg2(?!-binary)|mysqlclient|uwsgi"):
         base = base.removesuffix("-slim")  # these need a compiler
     lines = [f"FROM {base}", "WORKDIR /app"]

@@ -20,7 +20,7 @@ LANGUAGES = {
     "Go": ("go.mod",),
     "Elixir": ("mix.exs",),
     "Java": ("pom.xml", "build.gradle", "build.gradle.kts"),
-    "Python": ("requirements.txt", "pyproject.toml", "Pipfile", "requirements.lock"),
+    "Python": ("requirements.txt", "pyproject.toml", "Pipfile", "requirements.lock", "pylock.toml"),
     "Node": ("package.json",),
     "static": ("index.html", "public/index.html", "site/index.html"),
 }

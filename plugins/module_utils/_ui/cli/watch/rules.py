@@ -25,7 +25,8 @@ _UNREADABLE = (SlipwayError, OSError, ValueError, LookupError, TypeError, Attrib
 # The build installs packages from these files, so a copy in the pod would have no effect.
 _DEPENDENCIES = re.compile(
     r"(?:requirements|constraints).*\.(?:txt|in)|.*[.-]lock(?:b|\.json|\.yaml)?|package\.json|npm-shrinkwrap\.json"
-    r"|pyproject\.toml|setup\.(?:py|cfg)|Pipfile|Gemfile|composer\.json|go\.(?:mod|sum)|pom\.xml|.*\.gradle(?:\.kts)?",
+    r"|pyproject\.toml|pylock\.toml|setup\.(?:py|cfg)|Pipfile"
+    r"|Gemfile|composer\.json|go\.(?:mod|sum)|pom\.xml|.*\.gradle(?:\.kts)?",
 )
 
 

@@ -42,6 +42,14 @@ CASES = [
         {"pyproject.toml": "", "poetry.lock": "", "src/a/m.py": "api = FastAPI()"},
         ["poetry export", '"uvicorn", "a.m:api"'],
     ),
+    (
+        FLASK | {"pyproject.toml": "gunicorn", "pylock.toml": 'requires-python = ">=3.12"\n[[packages]]\n'},
+        ["python:3.12", "pipenv requirements --hash"],
+    ),
+    (
+        FLASK | {"pylock.toml": '[[packages]]\nname = "gunicorn"\nrequires-python = ">=3.12"\n'},
+        ["python:3.14", 'CMD ["gunicorn"', "pipenv requirements --hash"],
+    ),
     (NODE | {"package-lock.json": "{}"}, ["node:24", "npm ci", "EXPOSE 3000", 'CMD ["node", "server.js"]']),
     (NODE | {"pnpm-lock.yaml": "", ".nvmrc": "v18"}, ["node:22", "pnpm install --frozen-lockfile"]),
     (NODE | {"yarn.lock": "__metadata:\n"}, ["--immutable", "YARN_NODE_LINKER=node-modules"]),

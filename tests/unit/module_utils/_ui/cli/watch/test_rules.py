@@ -54,7 +54,7 @@ def test_only_what_the_running_program_reads_is_synced(tmp_path):
         Need.NOTHING: "docs/a.md ../other/a.py ../../README.md",
         Need.SYNC: "a.py new/b.py web/static/a.css db/notes.md block.json unlock.py",
         Need.RELEASE: "Dockerfile .dockerignore .env shop.toml db/1.sql requirements-dev.txt uv.lock web/package.json "
-        "package-lock.json pnpm-lock.yaml build.gradle.kts",
+        "package-lock.json pnpm-lock.yaml build.gradle.kts pylock.toml",
         Need.DEPLOY: "score.yaml observability/new.rules.yml ../../inventories/local/group_vars/all.yml",
     }
     wanted = {os.path.normpath(f"apps/shop/{name}"): need for need, names in table.items() for name in names.split()}
