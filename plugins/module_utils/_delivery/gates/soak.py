@@ -137,7 +137,7 @@ def _ended(part: Soak, since: datetime, until: datetime, stay: Stay, nights: lis
 
 
 def _mend(part: Soak) -> str:
-    return f"run playbooks/verify.yml for {part.verified.upstream}, with the key of {names(part.verified.by)}"
+    return f"verify {part.verified.upstream} again, with the key of {names(part.verified.by)}"
 
 
 def _replaced(part: Soak, candidate: Candidate, facts: Facts, since: datetime, running: Release, nights: list[Span]) -> Verdict:

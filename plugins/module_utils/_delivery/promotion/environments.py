@@ -76,7 +76,8 @@ def look(source: Source, trust: Trust) -> Environment:
         if source.kubeconfig is None:
             return Environment(source.name, records, unknown=unknown)
         if source.elsewhere and not source.kubeconfig.exists():
-            raise NotFound(f"{source.kubeconfig} does not exist: write it with playbooks/access.yml for {source.name}, or name no kubeconfig for {source.name}")
+            remedy = f"write it with slipway.platform.access for {source.name}, or name no kubeconfig for {source.name}"
+            raise NotFound(f"{source.kubeconfig} does not exist: {remedy}")
         found = running.read({"kubeconfig": str(source.kubeconfig), "name": source.namespace, "namespace": source.namespace})
         name = source.namespace
         revisions = history.read(Client.open(source.kubeconfig), name, name) if found.revisions else []

@@ -189,7 +189,7 @@ class _Check:
         """Warn of an input that the playbooks override in some runs, if no other run is left to use it."""
         given = self.inventory.variables
         if name in OF_REMOVAL and (state := f"{self.catalogue.roles[name]}_state") not in given:
-            message = f"has no effect without `{state}: absent`, and teardown.yml derives its own value"
+            message = f"has no effect without `{state}: absent`, and a teardown derives its own value"
             yield from self._about(name, Severity.WARNING, message, "remove it; slipway_purge says whether data stays")
         if (other := REPLACED_BY.get(name, "")) in given and self.inventory.value(other):
             yield from self._about(name, Severity.WARNING, f"has no effect with {other}", "keep one")

@@ -49,7 +49,7 @@ def fetch(backend: StateBackend) -> Fetched:
         return _out_of_reach(backend, error, elsewhere)
     earlier = (
         f"environment {backend.environment} runs, but an earlier release of Slipway kept its results on the machine that made it: "
-        "run playbooks/rollout.yml there once with this release, which stores them in the cluster"
+        "run `rollout.yml` there once with this release, which stores them in the cluster"
     )
     return Fetched(earlier if released else "", tuple(synced.warnings), elsewhere, asleep, limited)
 

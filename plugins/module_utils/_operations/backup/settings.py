@@ -247,7 +247,7 @@ def _velero(given: Mapping[str, Any], store: Folder | Bucket, environment: str, 
 def _claim(claim: Claim, where: str) -> Claim:
     _formed(claim.namespace, (_LABEL, "the namespace of the claim, as kubectl get pvc -A shows it"), f"{where}.namespace")
     _formed(claim.claim, (r"[a-z0-9*][a-z0-9.*-]{0,252}", "the name of the claim, or a pattern such as data-search-*"), f"{where}.claim")
-    _formed(claim.service or "none", (_LABEL, "the name by which restore.yml finds the claim, such as search"), f"{where}.service")
+    _formed(claim.service or "none", (_LABEL, "the name by which a restore finds the claim, such as search"), f"{where}.service")
     if claim.dispensable and (claim.dispensable.strip().lower() in ("", "true", "false", "yes", "no") or claim.user is not None or claim.may_be_empty):
         raise InvalidInput(f"{where}.dispensable: write the reason why the data may be lost, without user and may_be_empty; to save the claim, remove it")
     for pattern in claim.may_change:

@@ -96,7 +96,7 @@ def _content() -> list[Rule]:
 
 def _drills(seconds: int) -> list[Rule]:
     last = "slipway_drill_timestamp_seconds"
-    texts = ("no drill has restored the backups in time", "Nothing shows that they can be restored. Run playbooks/drill.yml every day.")
+    texts = ("no drill has restored the backups in time", "Nothing shows that they can be restored. Run a drill every day.")
     return [
         alert("DrillFailed", TICKET, "slipway_drill_passed == 0", ("the last drill failed", "The backups may not restore the data, or not in time.")),
         alert("DrillOverdue", TICKET, f"time() - {last} > {seconds}", texts),

@@ -46,7 +46,7 @@ def check(cluster: Cluster, server: Server) -> tuple[Judgement, dict[str, Any]]:
     word = f"audit-{secrets.token_hex(4)}"
     alert = {
         "labels": {"alertname": "AuditTest", "severity": "page", "service": word},
-        "annotations": {"summary": "This is a test by playbooks/audit.yml. Nothing is wrong."},
+        "annotations": {"summary": "This is a test by Slipway's audit. Nothing is wrong."},
         "endsAt": stamp(utc_now() + timedelta(seconds=_SECONDS + 30)),
     }
     before = _counts(server)

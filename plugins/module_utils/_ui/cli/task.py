@@ -68,7 +68,7 @@ def one_off(params: dict[str, Any], check_mode: bool, progress: Progress) -> Ran
     if params["deadline"] < 1:
         raise InvalidInput(f"deadline is {params['deadline']}: give the seconds after which the command is stopped, such as 3600")
     if not Path(params["kubeconfig"]).is_file():
-        raise NotFound("the environment has no cluster yet, or this machine has no kubeconfig for it: run site.yml or access.yml first")
+        raise NotFound("the environment has no cluster yet, or this machine has no kubeconfig for it: run `site.yml` or slipway.platform.access first")
     kubectl = Kubectl.find(Path(params["kubeconfig"]), params["namespace"], progress)
     service = one_of("service", params["service"], {labels.of(each)[labels.NAME] for each in kubectl.items("deployments", labels.selector(""))})
     plan = Plan.of(kubectl, service, params["process"], params["tools"], params["tools_namespace"])

@@ -57,7 +57,7 @@ class Step:
         """Tell of a write that undoes what somebody did in the folder."""
         title, product, there = self.folder.title(self.name), self.folder.product, self.seen.entries
         if _VERSION in self.wanted.values and there and there.get(_VERSION) in (None, self.wanted.values[_VERSION]):
-            advice = "rotate.yml replaces a database's password"
+            advice = "`rotate.yml` replaces a database's password"
             return f"somebody has changed {title} in {product}, and it gets the login that runs again: {advice}"
         if not self.old.discard and (self.old.entries.keys() & self.wanted.generate.keys()) - there.keys():
             advice = f"For a new one: {self.folder.advice('put', self.name)}"

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, proven
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records, Service
 
-_PROMOTE = "release it with playbooks/promote.yml"
+_PROMOTE = "release it with a promotion"
 _SHOWN = 5
 
 

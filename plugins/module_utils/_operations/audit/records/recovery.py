@@ -92,8 +92,8 @@ def plan(records: Records, settings: Settings) -> Iterator[Fact]:
     if not settings.recipients:
         yield failed(records, "no person has a key to its backups", f"fill in {NAME}.recipients")
     drill, _ = _drill(records, settings)
-    standby = f", and failover.yml does so in {settings.standby_region}" if settings.standby_region else ""
-    text = f"rebuild.yml builds it again from its backups{standby}; {drill.text}"
+    standby = f", and a failover does so in {settings.standby_region}" if settings.standby_region else ""
+    text = f"a restore builds it again from its backups{standby}; {drill.text}"
     coverage = Coverage.of("the backup storage and the keys of the backups", without=["a rebuild itself"]) + drill.coverage
     yield drill if drill.fix else configured(records, text, coverage, drill.at)
 

@@ -156,7 +156,7 @@ class Volume:
     def discard(self, part: Part, copy: Copy) -> None:
         client, namespace = self.jobs.client, copy.namespace or part.namespace
         if namespace == part.namespace and (plan := exchange.pending(client, part)) and copy.label in (plan.label, plan.keep_as):
-            raise Busy(f"a swap of {part.name} with the copy {plan.label} was interrupted: run restore.yml again, which finishes it")
+            raise Busy(f"a swap of {part.name} with the copy {plan.label} was interrupted: repeat that restore, which finishes it")
         self.jobs.stop(part, copy.label, namespace)
         if claim := client.get(CLAIM, namespace, exchange.name_of(part, copy.label)):
             if labels.of(claim).get(COPY) != copy.label:
@@ -220,7 +220,7 @@ class Volume:
 
     def _claim(self, namespace: str, name: str) -> Object:
         if not (found := self.jobs.client.get(CLAIM, namespace, name)):
-            raise NotFound(f"the claim {namespace}/{name} does not exist: if it is lost, run restore.yml")
+            raise NotFound(f"the claim {namespace}/{name} does not exist: if it is lost, run `restore.yml`")
         return found
 
 

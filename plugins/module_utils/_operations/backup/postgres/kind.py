@@ -182,7 +182,7 @@ class Postgres:
         lines = [f"The restored server has all data of {stamp(at)}, and runs for a day, or until the next restore."]
         for name in (shlex.quote(part.database) for part in parts):
             lines.append(f"  to read it: {inside} -t -- psql {name}")
-            lines.append(f"  to dump it, fix the dump, and give that to load.yml: {inside} -- pg_dump {name} >{name}.sql")
+            lines.append(f"  to dump it, fix the dump, and load that: {inside} -- pg_dump {name} >{name}.sql")
         return "\n".join(lines)
 
     def _bring(self, database: str, label: str) -> Fingerprint:

@@ -45,7 +45,7 @@ def choose(given: Given, zones: Sequence[str], registry: str) -> Result:
     settings, lost = given.settings, given.aws["region"]
     standby = settings.standby_region
     if not given.eks:
-        raise InvalidInput(f"a failover builds a cluster of EKS, and {given.environment} has none: name a new cluster in the inventory, and run restore.yml")
+        raise InvalidInput(f"a failover builds a cluster of EKS, and {given.environment} has none: name a new cluster in the inventory, and run `restore.yml`")
     if not standby:
         raise InvalidInput(f"{NAME} names no standby region: add standby: {{region: REGION}}. The databases of RDS then come from their last dump")
     if registry == "ecr" and not settings.registry:

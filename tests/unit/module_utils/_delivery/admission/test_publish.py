@@ -170,7 +170,7 @@ def test_an_unfinished_release_denies_until_a_key_says_that_the_version_stayed(s
     stage.now += HOUR
     stage.release(ends="later", shop=2)
     found = stage.verdicts("shop", 1)["soak"]
-    assert (found.outcome, found.code, "verify.yml for stage" in found.reason) == ("deny", "end_unknown", True)
+    assert (found.outcome, found.code, "verify stage again" in found.reason) == ("deny", "end_unknown", True)
     stage.release("", "badly", shop=2)
     stage.publish(by="ada")
     assert stage.soak("shop", 1) == "end_unknown", "prod does not trust ada to record in stage"

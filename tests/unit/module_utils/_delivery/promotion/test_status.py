@@ -329,7 +329,7 @@ def test_a_worker_that_is_ready_between_two_crashes_is_not_healthy(api: KubeApi,
 
 def test_another_environment_without_its_kubeconfig_is_unknown(tmp_path: Path) -> None:
     result = status([Source("stage", None, tmp_path / "none", "hello", elsewhere=True)], {}, lambda _: TRUST, NOON)
-    assert "access.yml" in result.environments[0].unknown
+    assert "slipway.platform.access" in result.environments[0].unknown
 
 
 def further(api: KubeApi, kind: str, name: str, body: dict[str, Any], minutes: int = 0) -> None:

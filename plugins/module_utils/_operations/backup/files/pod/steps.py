@@ -132,7 +132,7 @@ def _refuse_emptied(task: Task, last: Saved | None) -> None:
     if last and last.entries and not task.may_be_empty:
         raise Conflict(
             f"it is empty, but had data at {stamp(last.at)}, so nothing was saved and nothing expires. "
-            "If the data is lost, run restore.yml; "
+            "If the data is lost, restore its service to that time; "
             "if this is normal, set may_be_empty for its claim in slipway_backups.claims",
             empty=True,
         )
