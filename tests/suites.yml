@@ -310,7 +310,7 @@ suites:
     command: pytest -q --numprocesses=0 --exitfirst tests/toolbox/test_commands.py
     cleanup: pytest -q --numprocesses=0 tests/toolbox/test_commands.py -k test_removal
     reads: [.devcontainer, slipway]
-    cost: 240
+    cost: 199 # measured
     fresh: 60
   toolbox-quick-start:
     command: pytest -q --numprocesses=0 --exitfirst tests/toolbox/test_quick_start.py
@@ -324,7 +324,7 @@ suites:
     cleanup: pytest -q --numprocesses=0 tests/readme -k removal
     runs: [examples/modules.yml, inventories/local*, site.yml, slipway] # README's commands
     reads: [README.md, docs/deliver/image-promote.md]
-    cost: 1050
+    cost: 928 # measured
   rehearsal-prod:
     # These tests are consecutive steps in the same environment, so they stop at the first failure.
     command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal -k "not test_a_new_prod"
@@ -447,7 +447,7 @@ suites:
   backups:
     command: pytest -q --numprocesses=0 tests/backups && tests/remove backups
     cleanup: tests/remove backups
-    cost: 2600
+    cost: 3148 # measured
   conformance:
     command: make conformance
     cleanup: make conformance ARGS=--down
