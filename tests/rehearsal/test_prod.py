@@ -511,6 +511,9 @@ def test_a_new_prod_with_its_marked_lines_filled_in_is_ready(prod: Rehearsal, tm
     prod.play(Wanted("playbooks/promote.yml", (*BESIDE, *given(version="v1.0.0-rc.1", candidate=candidate, save=plan), "--check")))
     for person in ("alice", "bob"):
         rehearsed(prod.play, *given(person, plan=plan), playbook="playbooks/approve.yml")
+    untried, _ = prod.play(Wanted("playbooks/promote.yml", (*BESIDE, *given(plan=plan))))
+    assert untried.status == 2, "the promotion waits until hello's migration has run on a copy of the data"
+    rehearsed(prod.play, *given(version="v1.0.0-rc.1"), playbook="playbooks/drill.yml")
     rehearsed(prod.play, *given(plan=plan), playbook="playbooks/promote.yml")
     rehearsed(prod.play, *given("alice", answers=str(tmp_path), about="on-call", text="Alice and Bob take turns"), playbook="playbooks/attest.yml")
     lacking = audited(prod, *given(answers=str(tmp_path)))
