@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import permissions
 
 Item = Mapping[str, Any]
 """A part in AWS as ``aws_sweep`` returns it: kind, id, name, because, ends."""
@@ -78,7 +79,8 @@ class Teardown:
     def namespaces(self) -> list[str]:
         """Namespaces in the order of their removal: services before the roles that they depend on."""
         roles = self.environment.own_namespaces
-        return [self.environment.settings.slipway_namespace, f"{roles['observability']}-agents", *roles.values()]
+        services = self.environment.settings.slipway_namespace
+        return [services, permissions.published(services), f"{roles['observability']}-agents", *roles.values()]
 
     @property
     def environments(self) -> list[str]:

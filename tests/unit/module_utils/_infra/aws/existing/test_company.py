@@ -260,6 +260,11 @@ def test_no_teardown_takes_an_existing_cluster_or_what_its_controllers_made(stat
     assert all(name.endswith(("-company", "-company-agents")) for name in teardown.namespaces)
 
 
+def test_teardown_takes_the_published_state_along():
+    teardown = Teardown(environment(eks_cluster="existing"), Seen("ACTIVE", {}), purge=False)
+    assert "slipway-published-shop-company" in teardown.namespaces
+
+
 @pytest.mark.parametrize(
     ("client", "advice"),
     [("10.8.4.7", "write 10.8.4.7/32"), ("10.8.4.7/24", "write 10.8.4.0/24"), ("0.0.0.0/0", "not all addresses")],
