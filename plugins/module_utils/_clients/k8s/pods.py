@@ -120,6 +120,13 @@ def ended_with_its_node(end: Mapping[str, Any]) -> bool:
     return end.get("reason") in ("Unknown", "ContainerStatusUnknown")
 
 
+def ended_by_startup_probe(container: str, end: Mapping[str, Any], events: Sequence[Object]) -> bool:
+    """Tell whether the events of a pod blame the startup probe for a container's state ``terminated``."""
+    message = f"Container {container} failed startup probe"
+    kills = [event for event in events if event.get("message", "").startswith(message)]
+    return any(end["startedAt"] < (kill.get("lastTimestamp") or "") <= end["finishedAt"] for kill in kills)
+
+
 def killed_for_memory(pod: Object, container: str) -> bool:
     statuses = [status for status in container_statuses(pod) if status["name"] == container]
     return any(last_end(status).get("reason") == OUT_OF_MEMORY for status in statuses)

@@ -13,8 +13,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import time
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import identity
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, EVENT, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import ended_by_startup_probe, identity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject, pods_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import health, running
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.health import Crash
@@ -43,14 +43,14 @@ def check(
     workloads = _workloads(cluster, subject)
     pods = _pods(cluster, workloads)
     watched = {identity(pod) for pod in pods}
-    before = {_end_of(pod, crash) for pod, crash in _crashes(pods, now()) if crash.is_past}
+    false_starts = {_end_of(pod, crash) for pod, crash in _crashes(pods, now()) if _is_false_start(cluster, pod, crash)}
     seen: dict[str, Any] = {"pods": [pod["metadata"]["name"] for pod in pods]}
     if empty := [workload["metadata"]["name"] for workload in workloads if _lacks_pods(workload, pods)]:
         return Judgement(UNKNOWN, f"{' and '.join(empty)} has no pod to watch"), seen
     running_since: dict[str, float] = {}
     deadline = cluster.clock() + _WATCH_SECONDS
     while pods:
-        crashed = [(pod, crash) for pod, crash in _crashes(pods, now()) if _counts(pod, crash, before)]
+        crashed = [(pod, crash) for pod, crash in _crashes(pods, now()) if _counts(pod, crash, false_starts)]
         if crashed:
             return _failure(cluster, *crashed[0]), seen
         left = AGE_SECONDS - min(_age(pod, now(), running_since, cluster.clock()) for pod in pods)
@@ -100,14 +100,26 @@ def _seconds_run(crash: Crash) -> float | None:
     return (timestamps.parse(ended) - timestamps.parse(began)).total_seconds() if began and ended else None
 
 
-def _counts(pod: Object, crash: Crash, before: Ends) -> bool:
-    """Forgive a worker that ends on purpose after a while, and a program that had to wait for another one to start."""
+def _is_false_start(cluster: Cluster, pod: Object, crash: Crash) -> bool:
+    """Tell whether a program that runs again had never come up, as when it waited for its database after a reboot."""
+    seconds = _seconds_run(crash)
+    if seconds is None or not crash.is_past:
+        return False
+    if seconds < _FALSE_START_SECONDS:
+        return True
+    metadata = pod["metadata"]
+    events = cluster.client.find(EVENT, metadata["namespace"], fields=f"involvedObject.name={metadata['name']}")
+    return ended_by_startup_probe(crash.container, crash.end, events)
+
+
+def _counts(pod: Object, crash: Crash, false_starts: Ends) -> bool:
+    """Forgive a worker that ends on purpose after a while, and the false starts before the check."""
     seconds = _seconds_run(crash)
     if seconds is None:
         return True
     if seconds >= AGE_SECONDS and crash.end.get("exitCode") == 0 and parts.process_of(pod):
         return False
-    return seconds >= _FALSE_START_SECONDS or not crash.is_past or _end_of(pod, crash) not in before
+    return not crash.is_past or _end_of(pod, crash) not in false_starts
 
 
 def _success(pods: int) -> Judgement:

@@ -495,3 +495,24 @@ def test_a_false_start_and_a_worker_that_ends_on_purpose_are_no_crash(world, pod
         lives(world, name, -500)
     lives(world, pod, **state)
     assert only(watched(world)).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("message", "killed", "ends_in_the_check", "verdict"),
+    [
+        ("Container hello failed startup probe", -14, False, PASS),
+        ("Container hello failed startup probe", -14, True, FAIL),
+        ("Container hello failed startup probe", -80, False, FAIL),
+        ("Container hello failed liveness probe", -14, False, FAIL),
+        ("Container proxy failed startup probe", -14, False, FAIL),
+    ],
+)
+def test_only_its_startup_probe_excuses_a_long_start(world, message, killed, ends_in_the_check, verdict):
+    lives(world, "hello-2", -500)
+    lives(world, "hello-1", -5, restarts=2, last=(-74, -6, 0))
+    event = {"reason": "Killing", "message": f"{message}, will be restarted", "lastTimestamp": at(killed)}
+    event["involvedObject"] = {"name": "hello-1", "namespace": "hello"}
+    world.put("/api/v1/namespaces/hello/events/killing", {"metadata": {}, **event})
+    if ends_in_the_check:
+        world.later = [(12, partial(lives, world, "hello-1", 12, 3, (-5, 11, 0)))]
+    assert only(watched(world)).verdict == verdict
