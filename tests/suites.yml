@@ -317,7 +317,7 @@ suites:
     cleanup: pytest -q --numprocesses=0 tests/toolbox/test_quick_start.py -k test_removal
     runs: [inventories/local, site.yml, slipway] # README's commands
     reads: [.devcontainer, Makefile, README.md]
-    cost: 1400
+    cost: 678 # measured
     fresh: 60
   readme:
     command: pytest -q --numprocesses=0 --exitfirst tests/readme
@@ -415,7 +415,7 @@ suites:
     cleanup: make strangers-test ARGS="-k test_removal"
     runs: *strangers
     reads: [tests/strangers]
-    cost: 1900
+    cost: 1789 # measured
   strangers-news-local:
     command: make news-test ARGS="-k 'test_start or in_local or test_removal'"
     cleanup: make news-test ARGS="-k test_removal"
