@@ -421,7 +421,7 @@ suites:
     cleanup: make news-test ARGS="-k test_removal"
     runs: *strangers
     reads: [tests/strangers]
-    cost: 1500
+    cost: 1516 # measured
   strangers-news-prod:
     command: make news-test ARGS="-k 'test_start or before_prod or test_removal'"
     cleanup: make news-test ARGS="-k test_removal"
