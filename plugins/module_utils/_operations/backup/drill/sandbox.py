@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kube
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import gone_within, ready_within
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import MANAGED_BY
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.store import RESTRICTED
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.twins import FENCE, OPEN_PORT, TWIN
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.twins import CLOSED, FENCE, OPEN_PORT, TWIN, isolation_failure
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access
 
 DRILL = "slipway.platform/drill"
@@ -32,6 +32,10 @@ ALIVE = "slipway.platform/alive"
 SILENCE = timedelta(minutes=2)
 """After this time without a sign of life, the drill that made the namespace is gone with its machine."""
 _SIGN_SECONDS, _DELETION_SECONDS = 15.0, 300
+_ISOLATE = (
+    "check that the cluster's network plugin enforces network policies as they are written; to start no copy of a "
+    "service, name it in slipway_backups.drill.skip_start, and in skip of the gate tried if your policy has that gate"
+)
 
 
 @dataclass(frozen=True)
@@ -58,7 +62,20 @@ class Sandbox:
 
     def run(self, pods: Sequence[Object], seconds: float) -> list[Object]:
         """Start pods of ``twins``, and return them when they are ready. Raise ``NotReady`` with the cause."""
-        return ready_within(self.client, seconds, self.client.map(self.put, pods), TWIN, self.progress)
+        started = self.client.map(self.put, pods)
+        try:
+            return ready_within(self.client, seconds, started, TWIN, self.progress)
+        except NotReady as error:
+            if error.facts.get("container") == CLOSED:
+                self._check_isolation(error)
+            raise
+
+    def _check_isolation(self, error: NotReady) -> None:
+        """Blame the pod network if the probe before a twin has failed: the advice for a crashed program can't help."""
+        pod = self.client.get(POD, self.namespace, error.facts["pod"])
+        if cause := isolation_failure(pod or {}):
+            facts = error.facts | {"next_step": _ISOLATE}
+            raise NotReady(f"{cause}\n  next:  {_ISOLATE}", **facts) from None
 
 
 def policy() -> Object:

@@ -14,6 +14,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, SERVICE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER, RESTRICTED_POD
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import last_end
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN
 
 TWIN = "slipway.platform/twin"
@@ -138,6 +140,13 @@ def pod(original: Original, claims: Mapping[str, str], addresses: Mapping[str, s
         "volumes": [_volume(each, claims) for each in spec.get("volumes") or ()],
     }
     return POD.manifest(original.twin, labels={TWIN: original.twin}, spec=spec)
+
+
+def isolation_failure(twin: Object) -> str:
+    """Return why the container ``CLOSED`` has kept a twin from starting, or ""."""
+    probes = [status for status in container_statuses(twin) if status["name"] == CLOSED]
+    end = last_end(probes[0]) if probes else {}
+    return str(end.get("message", "")).strip()
 
 
 def service(original: Original) -> Object:

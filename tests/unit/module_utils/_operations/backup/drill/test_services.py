@@ -14,7 +14,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
@@ -221,3 +221,31 @@ def test_only_the_namespace_of_a_lost_drill_is_deleted(api, client, labels, sile
         assert box.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a", "namespace": "hello"}})["metadata"]["namespace"] == "drill"
         assert api.objects["/api/v1/namespaces/drill"]["metadata"]["labels"][sandbox.DRILL] != "other"
         assert "/apis/networking.k8s.io/v1/namespaces/drill/networkpolicies/closed" in api.objects
+
+
+@pytest.mark.parametrize("restart_policy", ["Always", "Never"])
+@pytest.mark.parametrize(
+    ("container", "message", "advised"),
+    [
+        (twins.CLOSED, "the cluster ignores network policies", "slipway_backups.drill.skip_start"),
+        (twins.CLOSED, "the pods of the drill can't reach each other", "network plugin"),
+        ("prepare", "no such table", "run the image alone"),
+    ],
+)
+def test_only_a_program_of_the_service_is_blamed_on_its_image(api, client, restart_policy, container, message, advised):
+    def fail(_, path, live):
+        if "/pods/" in path:
+            ended = {"terminated": {"exitCode": 1, "reason": "Error", "message": f"{message}\n"}}
+            status = {"name": container, "ready": False, "restartCount": 3, "state": ended}
+            live["status"] = {"phase": "Pending", "initContainerStatuses": [status]}
+
+    namespace(api, "drill")
+    api.on_write = fail
+    spec = {"containers": [{"name": "shop", "image": "shop"}], "initContainers": [{"name": "prepare", "image": "shop"}]}
+    twin = twins.pod(twins.Original("hello", "shop", spec | {"restartPolicy": restart_policy}), {}, {}, FENCE, 60)
+    with pytest.raises(NotReady) as raised:
+        sandbox.Sandbox(client, "drill", lambda _: None).run([twin], 0.3)
+    cause, _, advice = raised.value.message.partition("next:")
+    assert message in cause
+    assert advised in advice
+    assert ("image" in advice) == (container != twins.CLOSED)
