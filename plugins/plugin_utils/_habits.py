@@ -195,7 +195,7 @@ class _Files:
         try:
             copy: str = self._loader.get_real_file(str(Path(path).absolute()))
         except AnsibleError:
-            advice = "give its password with --vault-password-file or --ask-vault-pass"
+            advice = "set ANSIBLE_VAULT_PASSWORD_FILE to the file with its password"
             raise InvalidInput(f"{name}: {path} is encrypted by ansible-vault: {advice}") from None
         self._stack.callback(self._loader.cleanup_tmp_file, copy)
         # A signer is named after its key's file.

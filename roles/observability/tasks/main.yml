@@ -1,7 +1,7 @@
 ---
 - name: Stop if the gateway does not serve the host name of the monitoring UI
   ansible.builtin.fail:
-    msg: the gateway has no certificate for {{ observability_hostname }} yet; run both roles once, with --tags ingress,observability
+    msg: the gateway has no certificate for {{ observability_hostname }} yet; run both roles once, with `site.yml --tags ingress,observability`
   when:
     - __observability_on and observability_provider == 'local'
     - observability_gateway | length > 0 and observability_hostname not in observability_gateway.hostnames

@@ -149,7 +149,8 @@ def refuse_lacking(client: Client, namespace: str, back: Revision, now: Revision
     if lacking:
         raise Conflict(
             f"nothing was changed, because revision {back.number} needs what was removed since: {', '.join(dict.fromkeys(lacking))}. "
-            "To create that again, release that version's score.yaml and settings with `site.yml`, or promote it with -e provision=true",
+            "To create that again, release that version's score.yaml and settings with `site.yml`; for a promoted "
+            "version, run `promote.yml -e version=VERSION -e rollback=true -e provision=true`",
             lacking=list(dict.fromkeys(lacking)),
         )
 

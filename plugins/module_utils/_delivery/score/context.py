@@ -233,7 +233,7 @@ class Context:
         if binding is None:
             raise InvalidInput(
                 f"service {self.name} needs the {resource.type} resource `{resource.name}`, but there is no binding for it; "
-                f"run the role that creates it first (--tags {resource.type if resource.type != 'secret' else 'secrets'})",
+                f"run the role that creates it first (`site.yml --tags {resource.type if resource.type != 'secret' else 'secrets'}`)",
                 service=self.name,
                 resource=resource.name,
             )
@@ -345,7 +345,8 @@ class Context:
             return container.image
         name = str(self.tagged_image(container))
         if name not in self.imported:
-            message = f"service {self.name} runs {name}, but its digest is not known yet; run the image role first (--tags image)"
+            cause = f"service {self.name} runs {name}, but its digest is not known yet"
+            message = f"{cause}; run the image role first (`site.yml --tags image`)"
             raise InvalidInput(message, service=self.name)
         return self.imported[name]
 

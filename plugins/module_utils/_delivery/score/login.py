@@ -30,7 +30,8 @@ def guard(context: Context) -> Login | None:
     if context.workload.login is None or context.gateway is None:
         return None
     if context.gateway.login is None:
-        raise InvalidInput(f"service {context.name} is guarded by a login, which the gateway does not have yet; run the ingress role first (--tags ingress)")
+        cause = f"service {context.name} is guarded by a login, which the gateway does not have yet"
+        raise InvalidInput(f"{cause}; run the ingress role first (`site.yml --tags ingress`)")
     return context.gateway.login
 
 
@@ -40,7 +41,7 @@ def warnings(context: Context) -> list[str]:
         return []
     return [
         f"service {context.name}: its login proxy is not from this version of Slipway, so it ignores required_claims and lacks the rules for mail addresses "
-        "and many groups; run the ingress role (--tags ingress), and release again"
+        "and many groups; run the ingress role (`site.yml --tags ingress`), and release again"
     ]
 
 

@@ -35,7 +35,8 @@ _LIKE_GRPC = re.compile(r"(grpc(?!-?web)|h2c|http2).*|.*-grpc")
 def routes(context: Context) -> list[Manifest]:
     """Create an HTTPRoute on the gateway's HTTPS listener for each ``route`` resource, or a Route. Plain HTTP is redirected."""
     if context.entries and context.gateway is None:
-        raise InvalidInput(f"service {context.name} has a route, but there is no gateway; run the ingress role first (--tags ingress)", service=context.name)
+        cause = f"service {context.name} has a route, but there is no gateway"
+        raise InvalidInput(f"{cause}; run the ingress role first (`site.yml --tags ingress`)", service=context.name)
     if context.on_openshift:  # enforced.py refuses redirects
         return [_openshift(context, route) for route in context.routes]
     forwarding = [_http_route(context, route, _forwarding(context, route)) for route in context.routes]

@@ -119,7 +119,7 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
         yield Problem.about(
             "ingress_dns",
             "is new, and the role ingress must prepare the records for external-dns first",
-            "run with --tags ingress,charts",
+            "run `site.yml --tags ingress,charts`",
         )
 
 

@@ -132,7 +132,8 @@ def stated(people: People, key: str, now: datetime) -> Fact | None:
 
 
 def opened(people: People, key: str, envelope: bytes, now: datetime) -> Fact:
-    subject, fix = f"attestation {key}.json", f"sign it again with slipway.platform.attest -e about={key}"
+    subject = f"attestation {key}.json"
+    fix = f"sign it again: ansible-playbook slipway.platform.attest -i ENVIRONMENT -e about={key}"
     try:
         verified = dsse.open_envelope(envelope, people.trust)
         found = statement.decode(verified.payload, verified.payload_type)

@@ -251,9 +251,10 @@ def password(given: Given, place: object_storage.ObjectStorage, label: Label, pr
     key = keys.key_file(given.key) if given.key else generated
     if key is None:
         lost = ". If it is lost, move the backup storage away to start without its backups" if keys.GENERATED in label.recipients else ""
-        raise Denied(
-            f"this environment does not have the password of the backup storage {store.location}: add -e key=FILE with {keys.whose(label.recipients)}{lost}"
-        )
+        cause = f"this environment does not have the password of the backup storage {store.location}"
+        # Only some verbs have --key for this purpose, but every run reads the variable.
+        step = f"set SLIPWAY_BACKUP_KEY_FILE to the file with {keys.whose(label.recipients)}"
+        raise Denied(f"{cause}: {step}{lost}")
     wrapped = place.read(WRAPPED)
     if wrapped is None:
         raise Conflict(f"the backup storage {store.location} lacks {WRAPPED}: run site.yml on the environment without a key, which writes it again")

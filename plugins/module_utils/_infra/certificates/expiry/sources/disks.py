@@ -23,7 +23,7 @@ def decrypted(data: bytes, place: Place) -> bytes:
     try:
         return place.decrypt(data)
     except Denied as error:
-        advice = "pass its password with --vault-password-file, --vault-id or --ask-vault-pass"
+        advice = "set ANSIBLE_VAULT_PASSWORD_FILE to the file with its password"
         text = f"ansible-vault has encrypted it, and {error.message}; {advice}"
         raise paths.Unreadable("password_needed", text) from None
 

@@ -92,7 +92,7 @@ def test_people_are_added_and_removed_without_a_private_key(site: Site) -> None:
     site.settings = {"recipients": ["bob.pub"]}
     assert "ada may have kept the password" in site.ensure().warnings[0]
     site.lose_cluster()
-    refused(site, Denied, "add -e key=FILE with the private key of bob")
+    refused(site, Denied, "set SLIPWAY_BACKUP_KEY_FILE to the file with the private key of bob")
     refused(site, Denied, "does not open", key=ada)
     refused(site, InvalidInput, "no private key", key=f"{bob}.pub")
     site.ensure(key=bob)
