@@ -7,7 +7,7 @@
     that: cluster_provider in ['kind', 'eks']
     fail_msg: >-
       environment {{ slipway_environment }} runs on a cluster that Slipway did not create (cluster_provider is {{ cluster_provider }});
-      nothing was removed
+      nothing was removed. To uninstall it, delete its namespaces with kubectl (docs/start/limitations.md)
     quiet: true
 
 - name: Lock the environment
