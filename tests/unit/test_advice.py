@@ -41,16 +41,12 @@ def test_a_message_names_no_playbook_file_that_a_project_lacks():
 
 
 def test_a_message_advises_no_option_that_only_ansible_playbook_has():
-    # The terminal replaces a command in backticks by its verb. Options of other programs begin their text.
+    # The terminal replaces a command in backticks by its verb.
     in_backticks = re.compile(r"`[^`]*`?")
     advised = re.compile(r"(?:\(|(?:with|add|pass|use|or) )(--(?:(?:skip-)?tags|[\w-]*vault[\w-]*))")
     sources = [*python_files("plugins/module_utils/"), *python_files("plugins/plugin_utils/")]
-    texts = [
-        (f"{relative(source)}:{text.lineno}", text.value)
-        for source in sources
-        if re.search("-tags|-vault", source.read_text())
-        for text in texts_of(source)
-    ]
+    with_options = [source for source in sources if re.search("-tags|-vault", source.read_text())]
+    texts = [(f"{relative(source)}:{text.lineno}", text.value) for source in with_options for text in texts_of(source)]
     for tasks in (*CHECKOUT.glob("roles/*/tasks/**/*.yml"), *CHECKOUT.glob("playbooks/**/*.yml")):
         lines = enumerate(tasks.read_text().splitlines(), 1)
         texts += [(f"{relative(tasks)}:{number}", line) for number, line in lines if not line.lstrip().startswith("#")]

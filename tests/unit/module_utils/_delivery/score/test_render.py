@@ -711,7 +711,8 @@ def test_only_monitoring_reaches_the_metrics(tmp_path: Path) -> None:
 @pytest.mark.parametrize(("kind", "tag"), [("postgres", "postgres"), ("redis", "redis"), ("secret", "secrets")])
 def test_a_binding_that_nobody_made(tmp_path: Path, kind: str, tag: str) -> None:
     message = refused([hello(tmp_path, resources=f"it: {{type: {kind}}}")], bindings=[], secrets=[])
-    assert message == f"service hello needs the {kind} resource `it`, but there is no binding for it; run the role that creates it first (`site.yml --tags {tag}`)"
+    cause = f"service hello needs the {kind} resource `it`, but there is no binding for it"
+    assert message == f"{cause}; run the role that creates it first (`site.yml --tags {tag}`)"
 
 
 # -- the namespace -----------------------------------------------------------------------------------------------------
