@@ -19,6 +19,7 @@ import pytest
 from support.guest import disk, warm
 from support.guest.machine import Guest
 from support.shell import clone_checkout
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 
@@ -106,6 +107,8 @@ def test_a_firewall_that_cuts_pods_off_stops_the_run_and_is_named():
     assert done.returncode != 0
     assert "can't connect to a pod on slipway-local-control-plane" in done.stdout
     assert "cause: the firewall's table own in nftables drops the packets between the nodes" in done.stdout
+    # The rule has also cut hello off from its database.
+    until(visits, 600, "hello has reconnected to its database", despite=(AssertionError,))
 
 
 def test_the_shutdown_halts_the_nodes_cleanly():
