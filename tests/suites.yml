@@ -427,13 +427,13 @@ suites:
     cleanup: make news-test ARGS="-k test_removal"
     runs: *strangers
     reads: [tests/strangers]
-    cost: 1700
+    cost: 2000
   strangers-news-good:
     command: make news-test ARGS="-k 'test_start or good_change or test_removal'"
     cleanup: make news-test ARGS="-k test_removal"
     runs: *strangers
     reads: [tests/strangers]
-    cost: 1900
+    cost: 2500
   strangers-manifests:
     command: make manifests-test
     cleanup: make manifests-test ARGS="-k test_removal"
