@@ -21,7 +21,7 @@
 
     - name: Show that the inventory is left out
       ansible.builtin.debug:
-        msg: the records of {{ slipway_environment }} are not read, because -e kubeconfig names the cluster
+        msg: the records of {{ slipway_environment }} are not read, because you named the cluster by its kubeconfig
       when: kubeconfig is defined and slipway_environment is defined
 
     - name: Check that a cluster is named

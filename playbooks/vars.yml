@@ -16,7 +16,7 @@ __slipway_user: "{{ lookup('ansible.builtin.env', 'USER') or lookup('ansible.bui
 # The callback that writes pages. Without it, -e report=FILE would have no effect.
 __slipway_reports:
   that: "{{ report is not defined or 'slipway.platform.report' in lookup('ansible.builtin.config', 'CALLBACKS_ENABLED') }}"
-  otherwise: "enable slipway.platform.report in ansible.cfg (callbacks_enabled): without it, -e report writes no page"
+  otherwise: "enable slipway.platform.report in ansible.cfg (callbacks_enabled): without it, no report is written"
 
 # The options of environment_sleep.
 __slipway_sleep: "{{ slipway.sleep.options | combine({'home': slipway.home}) }}"

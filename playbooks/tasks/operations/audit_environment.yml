@@ -25,7 +25,7 @@
     - name: Check that the services run
       ansible.builtin.assert:
         that: release_result is defined and __slipway_returned.asleep | length == 0
-        fail_msg: the probes need running services, but {{ slipway_environment }} has no release or is asleep; leave out -e probes, or start the services
+        fail_msg: the probes need running services, but {{ slipway_environment }} has no release or is asleep; audit without probes, or start the services
         quiet: true
 
     # A release beside a probe would fail, or make the probe fail.

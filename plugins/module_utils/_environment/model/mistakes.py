@@ -32,6 +32,6 @@ def of_run(environment: Environment, run: Run) -> Iterator[Problem]:
     if run.switches.take_over and not is_rollback:
         yield Problem.about(
             "take_over",
-            "is only for an emergency rollback (rollback.yml, or promote.yml -e rollback=true)",
+            "is only for an emergency rollback, with `rollback.yml` or `promote.yml -e version=VERSION -e rollback=true`",
             "leave it out, and wait for the other run",
         )

@@ -31,7 +31,7 @@ def check_allowed(environment: str, source: str, settings: Mapping[str, Any]) ->
     if not source:
         raise InvalidInput(f"name the environment whose data is to replace that of {environment}: add -e from=ENVIRONMENT")
     if source == environment:
-        raise InvalidInput(f"{source} is both source and target: -i names the environment that gets the data, and -e from the one that has it")
+        raise InvalidInput(f"{source} is both source and target: name the environment that has the data with -e from=ENVIRONMENT")
     if source not in settings["from"]:
         raise Denied(
             f"this would replace the data of {environment} with that of {source}, and the inventory of {environment} does not allow that. "

@@ -61,7 +61,8 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         return _before_migrations(params | {"site": {**params["site"], "history": ""}}, check_mode, progress)
     if params["site"].get("history"):
         raise InvalidInput(
-            "a new restore point belongs to the current backup chain: leave out `history`, or add -e list=true to see the restore points of that one"
+            "a new restore point belongs to the current backup chain: leave out `history`; "
+            "`backup.yml -e list=true -e history=NAME` shows the restore points of another one"
         )
     context = context_of(params["site"], progress)
     name = save.point_name(params["point"], context.clock.now())
