@@ -16,7 +16,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible_collections.slipway.platform.plugins.module_utils._base import variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import VAULT_PASSWORD, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import named
 
 Environ = Mapping[str, str]
@@ -195,8 +195,7 @@ class _Files:
         try:
             copy: str = self._loader.get_real_file(str(Path(path).absolute()))
         except AnsibleError:
-            advice = "set ANSIBLE_VAULT_PASSWORD_FILE to the file with its password"
-            raise InvalidInput(f"{name}: {path} is encrypted by ansible-vault: {advice}") from None
+            raise InvalidInput(f"{name}: {path} is encrypted by ansible-vault: {VAULT_PASSWORD}") from None
         self._stack.callback(self._loader.cleanup_tmp_file, copy)
         # A signer is named after its key's file.
         folder = self._stack.enter_context(tempfile.TemporaryDirectory(dir=Path(copy).parent))

@@ -27,6 +27,8 @@ from typing import Any
 
 NOT_YET = {"slipway_exit_status": 75}
 """The facts of an error after which the same command is right later: EX_TEMPFAIL of sysexits.h. The callback ``exit_status`` reads them."""
+VAULT_PASSWORD = "set ANSIBLE_VAULT_PASSWORD_FILE to the file with the password of ansible-vault"
+"""The advice for encrypted files and variables. It works with ansible-playbook and with ./slipway, which lacks Ansible's options for it."""
 
 
 class SlipwayError(Exception):

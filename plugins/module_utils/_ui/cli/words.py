@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, nearest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import VAULT_PASSWORD, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import seconds_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import GROUPS, INIT, SECRET, VERBS, Option, Verb
 
@@ -100,6 +100,15 @@ def _read(argv: Sequence[str], environment: str, verb: str, environments: Collec
     return _arguments(Line(environment, verb), list(argv[2:]))
 
 
+def _instead_of(line: Line, flag: str, following: str) -> str:
+    """Return the advice for an option that the verb lacks."""
+    if "vault" in flag:
+        return VAULT_PASSWORD
+    if near := _meant(_ALL[line.verb], flag, following):
+        return f"did you mean `{near}`?"
+    return f"write {_usage(line.verb, line.environment)}"
+
+
 def _arguments(line: Line, left: list[str]) -> Line:
     verb = _ALL[line.verb]
     flags = {flag: name for name, option in verb.options.items() for flag in (f"--{name}", f"-{option.short}") if flag != "-"}
@@ -111,10 +120,8 @@ def _arguments(line: Line, left: list[str]) -> Line:
             left.pop(0)
             _take_option(line, flag, flags[flag], value if equals else None, left)
         elif flag.startswith("-") and not verb.foreign:
-            near = _meant(verb, flag, "".join(left[1:2]))
-            raise InvalidInput(
-                f"{line.verb} has no option `{flag}`; " + (f"did you mean `{near}`?" if near else f"write {_usage(line.verb, line.environment)}")
-            )
+            advice = _instead_of(line, flag, "".join(left[1:2]))
+            raise InvalidInput(f"{line.verb} has no option `{flag}`; {advice}")
         elif len(line.words) < verb.most and not flag.startswith("-"):
             line.words.append(left.pop(0))
         else:

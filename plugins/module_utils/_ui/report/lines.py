@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import VAULT_PASSWORD
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.changes import Action, Change
@@ -32,6 +33,12 @@ _STAGES = {
 }
 HEADING = "__slipway_heading"
 """A task ``debug`` gives its list or mapping a heading with this variable. Its value is no template."""
+# Ansible puts these words before an error in a task's options. They name parts of Slipway that nobody has typed.
+_WAY_TO_THE_CAUSE = re.compile(
+    r"\A(?:Task failed: )?"
+    r"(?:Finalization of task args for 'slipway\.platform\.\w+' failed: (?:Error while resolving value for '\w+': )?)?"
+    r"(?:The lookup plugin 'slipway\.platform\.\w+' failed: )?"
+)
 
 
 def stage(named: str, play: str, role: str, check_mode: bool) -> str:
@@ -102,7 +109,9 @@ def of_summary(summary: Result, changes: Sequence[Change], check_mode: bool) -> 
 
 def of_failure(cause: str, task: str, host: str, origin: str) -> list[str]:
     """Return the task, then the cause with its log, then the next step. ``origin``: the place of the mistake in the user's files, if Ansible knows it."""
-    first, *rest = cause.removeprefix("Task failed: ").rstrip("\n").split("\n")
+    first, *rest = _WAY_TO_THE_CAUSE.sub("", cause).rstrip("\n").split("\n")
+    is_encrypted = "undecryptable variable" in first
+    step = VAULT_PASSWORD if is_encrypted else "remove the cause, then run the same command again; -v shows every task"
     has_next = any(line.startswith("  next:") for line in rest)
     return [
         "",
@@ -110,5 +119,5 @@ def of_failure(cause: str, task: str, host: str, origin: str) -> list[str]:
         f"[ERROR]: {first}",
         *rest,
         *([f"  at:    {origin}"] if origin else []),
-        *([] if has_next else ["  next:  remove the cause, then run the same command again; -v shows every task"]),
+        *([] if has_next else [f"  next:  {step}"]),
     ]

@@ -47,6 +47,8 @@ def test_words_of_a_program_stay_as_they_are(text, own, options, rest):
         ("prod deploy --tags ingress", "did you mean `--role`"),
         ("prod promote v1 --dry-run", "did you mean `--check`"),
         ("prod rollback -e take_over=true", "did you mean `--take-over`"),
+        ("prod status --ask-vault-pass", "set ANSIBLE_VAULT_PASSWORD_FILE"),
+        ("prod deploy --vault-password-file=password", "set ANSIBLE_VAULT_PASSWORD_FILE"),
         ("prod deploy -e", "no option `-e`; write"),
         ("prod logs --since --follow", "--since needs a value"),
         ("prod logs --follow=no", "takes no value"),

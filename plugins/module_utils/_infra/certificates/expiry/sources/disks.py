@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import VAULT_PASSWORD, CommandFailed, Denied
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import kubelet_files, public, reading, stores
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
@@ -23,8 +23,7 @@ def decrypted(data: bytes, place: Place) -> bytes:
     try:
         return place.decrypt(data)
     except Denied as error:
-        advice = "set ANSIBLE_VAULT_PASSWORD_FILE to the file with its password"
-        text = f"ansible-vault has encrypted it, and {error.message}; {advice}"
+        text = f"ansible-vault has encrypted it, and {error.message}; {VAULT_PASSWORD}"
         raise paths.Unreadable("password_needed", text) from None
 
 
