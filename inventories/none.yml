@@ -5,7 +5,7 @@ all:
     localhost:
       ansible_connection: local
   vars:
-    slipway_environment: &which "{{ undef('say which environment is meant, with -i local, -i dev, -i stage or -i prod') }}"
+    slipway_environment: &which "{{ undef('say which environment is meant, with -i and the name of its folder in inventories/') }}"
     slipway_state_dir: *which
     slipway_services: *which
     cluster_provider: *which

@@ -263,9 +263,9 @@ def test_domains_below_the_zone_and_without_one_are_fine() -> None:
 # --- as a person types it
 
 
-def typed(*argv: str) -> str:
+def typed(*argv: str, **environ: str) -> str:
     """Run a command that must fail without a change, and return its output as one line."""
-    done = ansible_playbook(*argv)
+    done = ansible_playbook(*argv, environ=environ)
     assert done.returncode != 0
     assert "changed=1" not in done.stdout
     return " ".join(done.stdout.split())
@@ -281,7 +281,7 @@ PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in (CHECKOUT / "playbooks")
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_who_names_no_environment_is_told_to(playbook: str) -> None:
-    assert "say which environment is meant, with -i local, -i dev, -i stage or -i prod" in typed(playbook)
+    assert "say which environment is meant, with -i and the name of its folder in inventories/" in typed(playbook)
 
 
 def test_a_misspelt_environment_is_no_other() -> None:
@@ -304,6 +304,22 @@ def test_what_a_provider_needs_is_asked_for_before_aws_is() -> None:
 def test_who_signs_with_half_a_key_signs_nothing(tmp_path: Path) -> None:
     said = typed("playbooks/approve.yml", "-i", "dev", "-e", f"slipway_state_dir={tmp_path}", "-e", "plan=plan.json", "-e", "signer=ada")
     assert "say where the key of ada is: -e key=<file>" in said
+
+
+@pytest.mark.parametrize(
+    ("variables", "advice"),
+    [([], "[ERROR]: say who signs: add --signer <name>"), (["-e", "signer=ada", "-e", "key=ada.key"], "has no registry yet")],
+    ids=["no signer", "no registry"],
+)
+def test_a_rejection_that_cannot_be_signed_says_what_is_missing(tmp_path: Path, variables: list[str], advice: str) -> None:
+    rejection = ("-e", f"slipway_state_dir={tmp_path}", "-e", "image=v1.4.0", "-e", "reason=slow", "--check")
+    assert advice in typed("playbooks/reject.yml", "-i", "local", *rejection, *variables, SLIPWAY_OUTPUT="short")
+
+
+def test_an_encrypted_variable_asks_for_the_password(tmp_path: Path) -> None:
+    (tmp_path / "encrypted.yml").write_text("slipway_state_dir: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  3031\n")
+    said = typed("playbooks/status.yml", "-i", "local", "-e", f"@{tmp_path}/encrypted.yml", SLIPWAY_OUTPUT="short")
+    assert "next: set ANSIBLE_VAULT_PASSWORD_FILE" in said
 
 
 def test_the_status_without_credentials_is_unknown_and_advises_no_release(tmp_path: Path) -> None:

@@ -105,7 +105,7 @@ def _running(version: str, service: str, source: Folder, policy: Policy) -> str:
             return tag
     if known:
         cause = f"{upstream} has no {service} {version}, and none of its candidates is known to run there"
-        raise InvalidInput(f"{cause}; name one of {', '.join(known[:5])} with -e candidate=<tag>, or --candidate TAG")
+        raise InvalidInput(f"{cause}; name one of {', '.join(known[:5])} with -e candidate=<tag>")
     return ""
 
 

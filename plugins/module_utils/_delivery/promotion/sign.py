@@ -86,7 +86,7 @@ def _for_a_reader(error: InvalidInput, params: Params, check_mode: bool, show: P
     if show:
         for line in report.planned(plan.read(Path(params["approve"]["plan"])), {}, params["approve"]["details"]):
             show(line)
-    return attest.Result((), lines=[error.message, "An approver would add -e signer=<name>, or --signer NAME."])
+    return attest.Result((), lines=[error.message, "An approver would add -e signer=<name>."])
 
 
 def _counted(done: attest.Result, read: Callable[[], Quorum | None], saved: plan.Saved, params: Params) -> attest.Result:
@@ -129,6 +129,9 @@ def _of_a_version(params: Params, now: datetime, check_mode: bool, progress: Pro
     is_tag = bool(_TAG.fullmatch(text)) and text not in params["services"]
     if service and not is_tag:
         raise InvalidInput(f"the service {service} only limits a version, and {text!r} is none: leave one out")
+    if is_tag and not (given["destination"] or given["source"]):
+        cause = f"nothing was signed: the environment has no registry yet, so no image has the version {text}"
+        raise InvalidInput(f"{cause}; write the full name of the image, or create the environment with `site.yml`")
     images, notes = _new_images(params, text) if is_tag else ([], [])
     if not images:
         return sign(rest, now, check_mode, progress)

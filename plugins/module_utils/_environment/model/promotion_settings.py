@@ -208,6 +208,8 @@ def signer(value: Value, stage_name: str, environ: Mapping[str, str]) -> dict[st
     if written and not isinstance(written, Mapping):
         raise InvalidInput("promotion_signer must be a dictionary, such as {name: prod, key_file: prod.key}")
     listed = dict(written or {})
+    if row.signs == "person" and not listed and value("signer") is None:
+        raise InvalidInput("say who signs: add -e signer=<name>")
     # For other playbooks, a key without a signer is that of the backups.
     if value("signer") is None and (value("key") is None or not row.signs):
         return listed
@@ -218,6 +220,6 @@ def typed_signer(value: Value, unjudged: bool, environ: Mapping[str, str]) -> di
     """The name never comes from the inventory, or it would not match the key."""
     name, key = value("signer"), value("key")
     if name is None:
-        raise InvalidInput("name the owner of the key: -e signer=<name>, or --signer NAME after a verb")
+        raise InvalidInput("name the owner of the key: -e signer=<name>")
     file = str(pairs.find(str(name), Path(policy(value)), unjudged)) if key is None else key
     return {"name": name, "key_file": file, **({"password_variable": PASSWORD} if environ.get(PASSWORD) else {})}

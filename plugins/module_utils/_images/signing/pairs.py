@@ -63,7 +63,7 @@ def find(name: str, policy: Path, unjudged: bool = False) -> Path:
     places = list(dict.fromkeys(folder / f"{name}.key" for folder in folders))
     if found := next((path for path in places if path.is_file()), None):
         return found
-    raise NotFound(f"say where the key of {name} is: -e key=<file>, or --key FILE after a verb. There is no {' and no '.join(map(str, places))}")
+    raise NotFound(f"say where the key of {name} is: -e key=<file>. There is no {' and no '.join(map(str, places))}")
 
 
 def _beside(name: str, policy: Path) -> list[Path]:

@@ -157,7 +157,8 @@ def opened(given: Given, progress: Progress, check_mode: bool = False) -> Store:
         store = store or Store(given, object_storage.of(given, progress), "", "", progress)
         return replace(store, history=store.history or "new")
     if store is None:
-        raise NotFound(f"{given.settings.store.location} has no backup storage: run `site.yml` to create it, or correct {NAME}.store")
+        advice = f"if your backups are elsewhere, move them there or correct {NAME}.store; to begin new ones, run `site.yml`"
+        raise NotFound(f"{given.settings.store.location} has no backup storage: {advice}")
     return store
 
 
