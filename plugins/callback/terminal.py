@@ -99,7 +99,7 @@ class _Watched:
     def __init__(self, display: Display) -> None:
         self.screen = Screen(self._write, self._columns, time.monotonic)
         self.lock = display._lock  # Ansible does not fork while this is held
-        self.thins = self.mutes = self.advises = False
+        self.thins = self.mutes = self.advises = self.is_clone = False
         self.fits = self.flat = False  # lines are wrapped; they have no heading above them, and so no indent
         self.door = self.stage = self.playbook = ""
         self.start: Callable[[str], str] | None = None  # in place of the door, for those who type ansible-playbook
@@ -119,7 +119,8 @@ class _Watched:
 
     def advice(self, message: str) -> str:
         """Name playbooks and their variables as the person can type them."""
-        with_commands = with_verbs(message, self.door, self.start)
+        # A playbook that a clone's message names may be meant for its source.
+        with_commands = message if self.is_clone else with_verbs(message, self.door, self.start)
         return with_options(with_commands, self.door, self.playbook, names_verb=SHIPS in os.environ)
 
     def doing(self, text: str) -> None:
@@ -248,11 +249,11 @@ class CallbackModule(Default):
             self._watched.fits = self._short and self._stage != "run" and not context.CLIARGS.get("diff")
             self._watched.flat = self._short and self._verb == "last" and self._is_single
             self._watched.thins = self._short and self.get_option("output") == "short"
-            # The messages of a clone may be about its source.
-            run, advises = started(), self._short and "/clone.yml:" not in play.get_path()
+            run = started()
             self._watched.playbook = self._playbook
-            self._watched.door = run.door() if advises else ""
-            self._watched.start = run.ansible if advises and run.script() else None
+            self._watched.door = run.door() if self._short else ""
+            self._watched.start = run.ansible if self._short and run.script() else None
+            self._watched.is_clone = "/clone.yml:" in play.get_path()
         if not (self._watched and self._short):
             super().v2_playbook_on_play_start(play)
             return

@@ -74,6 +74,13 @@ CHECKED = """
     - {name: Judge, tags: [never, judged], slipway.platform.release: {plans: judged}}
     - {name: Conclude, tags: [never, judged], ansible.builtin.fail: {msg: see the verdicts above}}
 """
+CLONE = """
+- name: Clone the shop
+  hosts: all
+  gather_facts: false
+  tasks:
+    - {name: Refuse, ansible.builtin.fail: {msg: "run `backup.yml` in the source, or add -e from=stage"}}
+"""
 THEIRS = """
 - ansible.builtin.import_playbook: slipway.platform.site
 - name: My own play
@@ -93,6 +100,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         if plugins.name not in ("action", "callback"):
             (collection / "plugins" / plugins.name).symlink_to(plugins)
     texts = {"plugins/action/release.py": ACTION, "playbooks/site.yml": OURS, "playbooks/checked.yml": CHECKED}
+    texts["playbooks/clone.yml"] = CLONE
     for name, text in texts.items():
         (collection / name).parent.mkdir(exist_ok=True)
         (collection / name).write_text(text)
@@ -141,6 +149,11 @@ def test_a_failure_gives_cause_log_and_next_step_once(project: Path) -> None:
     shown = run(project, status=2, broken=True)
     assert "Failed: Release\n[ERROR]: shop crashes\n  last log lines:\n    KeyError: 1\n  next:  read the log\n\nPLAY RECAP" in shown
     assert [shown.count(text) for text in ("shop crashes", "KeyError", "next")] == [1, 1, 1]
+
+
+def test_a_clone_names_its_own_options_but_no_verb_for_its_source(project: Path) -> None:
+    shown = ansible_playbook("-i", "local", "slipway.platform.clone", environ=settings(project)).stdout
+    assert "run `backup.yml` in the source, or add --from stage" in shown
 
 
 def test_ship_gets_the_failing_lines_of_earlier_tasks(project: Path, tmp_path: Path) -> None:
