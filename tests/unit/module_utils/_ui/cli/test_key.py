@@ -68,7 +68,7 @@ def test_the_key_beside_the_policys_comes_first():
     pairs.ensure_pair(beside, beside.with_suffix(".pub"))
     POLICY.write_text("keys: {alice: ~/.slipway/keys/local/alice.pub}\nsoak: a mistake")
     assert [pairs.find("alice", each) for each in (POLICY, Path("absent.yml"))] == [beside.resolve(), PRIVATE.resolve()]
-    with pytest.raises(NotFound, match=r"--key FILE.*\.slipway/keys/bob\.key"):
+    with pytest.raises(NotFound, match=r"-e key=<file>.*\.slipway/keys/bob\.key"):
         pairs.find("bob", POLICY)
     POLICY.write_text("keys: [")
     with pytest.raises(InvalidInput, match=r"policy\.yml"):
