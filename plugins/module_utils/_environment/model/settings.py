@@ -121,6 +121,8 @@ class Settings:
     """The providers of types in ``SERVERS``, by variable. An inventory need not name them."""
     unset: frozenset[str] = frozenset()
     """Variables without a value. An empty list or mapping is a value."""
+    empty: frozenset[str] = frozenset()
+    """Those of ``unset`` that are written as an empty text."""
     mistyped: tuple[Problem, ...] = ()
     """A problem for each value of the wrong type."""
 
@@ -146,7 +148,8 @@ class Settings:
                 mistyped.append(Problem.about(name, said, f"write {_FORMS[type(default)]}"))
         servers = {name: str(given) for name in (f"{kind}_provider" for kind in SERVERS) if (given := value(name))}
         own = {name: known.pop(name, default) for name, default in _OF_FEATURES.items()}
-        return cls(**known, own=own, server_providers=servers, unset=frozenset(unset), mistyped=tuple(mistyped))
+        empty = frozenset(name for name in unset if value(name) == "")
+        return cls(**known, own=own, server_providers=servers, unset=frozenset(unset), empty=empty, mistyped=tuple(mistyped))
 
     def unlisted_secrets(self, where: str, names: Iterable[str]) -> list[Problem]:
         """Return a mistake for each of these secrets that ``slipway_secrets`` lacks."""

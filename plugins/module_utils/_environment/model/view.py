@@ -103,7 +103,7 @@ def _estimated_cluster(settings: Settings) -> dict[str, Any]:
 
 def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
     settings = environment.settings
-    missing = dict.fromkeys(checks.missing(settings), "")
+    missing = {name: "" if name in settings.empty else None for name in checks.missing(settings)}
     return {
         "promotes": run.promotes,
         "may_take_over": run.stage in ("promote", "rollback"),

@@ -130,12 +130,17 @@ def check(request: Request, machine: Machine, further: Further = lambda _invalid
 
 
 def _with_causes_of_unset(request: Request) -> Request:
-    """If a line of the inventory tells why a setting has no value, stop for that line. The setting is written there."""
+    """If a line of the inventory tells why a setting has no value, stop for that line. The setting is written there.
+
+    An empty text needs no explanation: its other problems only follow from it.
+    """
     unset = {problem.subject for problem in _settings(request)}
-    causes = [problem for problem in request.problems if problem.subject in unset and problem.location.file]
+    empty = {name for name, value in request.settings.items() if value == ""}
+    remaining = [problem for problem in request.problems if problem.subject not in empty]
+    causes = [problem for problem in remaining if problem.subject in unset and problem.location.file]
     explained = {cause.subject for cause in causes}
     settings = {name: value for name, value in request.settings.items() if name not in explained}
-    problems = [replace(each, severity=Severity.ERROR) if each in causes else each for each in request.problems]
+    problems = [replace(each, severity=Severity.ERROR) if each in causes else each for each in remaining]
     return replace(request, settings=settings, problems=problems)
 
 
