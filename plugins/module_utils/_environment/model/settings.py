@@ -42,6 +42,10 @@ _PATHS = (*FILES, "slipway_project_dir", "slipway_state_dir", "slipway_images_lo
 _OF_FEATURES = {name: default for feature in FEATURES for name, default in feature.reads.items()}
 
 
+def _written_empty(names: Iterable[str], value: Value) -> frozenset[str]:
+    return frozenset(name for name in names if value(name) == "")
+
+
 def _text_of(name: str, given: object) -> str:
     return in_full(given) if name in _PATHS else str(given)
 
@@ -148,7 +152,7 @@ class Settings:
                 mistyped.append(Problem.about(name, said, f"write {_FORMS[type(default)]}"))
         servers = {name: str(given) for name in (f"{kind}_provider" for kind in SERVERS) if (given := value(name))}
         own = {name: known.pop(name, default) for name, default in _OF_FEATURES.items()}
-        empty = frozenset(name for name in unset if value(name) == "")
+        empty = _written_empty(unset, value)
         return cls(**known, own=own, server_providers=servers, unset=frozenset(unset), empty=empty, mistyped=tuple(mistyped))
 
     def unlisted_secrets(self, where: str, names: Iterable[str]) -> list[Problem]:
@@ -275,6 +279,8 @@ class Settings:
         return str(self.ingress_aws.get("zone") or "").removesuffix(".")
 
 
-DEFAULTS = {each.name: getattr(Settings(), each.name) for each in fields(Settings)[:-4]} | _OF_FEATURES
+_NO_VARIABLES = ("own", "server_providers", "unset", "empty", "mistyped")
+_VARIABLES = [each.name for each in fields(Settings) if each.name not in _NO_VARIABLES]
+DEFAULTS = {name: getattr(Settings(), name) for name in _VARIABLES} | _OF_FEATURES
 """The default of every setting, by variable."""
 _FORMS = {int: "a whole number", tuple: "a list", dict: "a mapping of names to values"}
