@@ -147,7 +147,8 @@ def choose(plans: Sequence[Plan], version: str, service: str) -> int:
     fitting = [index for index in found if (len(plans[index].changes) == 1) == bool(service)]
     found = fitting or found
     if not found:
-        raise NotFound(f"no promotion of {version} waits; there are: {'; '.join(map(name_of, plans)) or 'none'}. Promote it first, or name a plan's file")
+        others = "; ".join(map(name_of, plans)) or "none"
+        raise NotFound(f"no promotion of {version} waits; there are: {others}. Promote it first, or name a saved plan with -e plan=FILE")
     if len(found) > 1:
         names = "; ".join(name_of(plans[index]) for index in found)
         raise InvalidInput(f"several promotions of {version} wait ({names}): name the service, or withdraw them and promote again")

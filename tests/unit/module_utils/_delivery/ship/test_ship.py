@@ -11,8 +11,9 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base import hints
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
@@ -518,3 +519,10 @@ def test_a_plan_for_one_service_goes_on_beside_an_approved_one_for_all(world):
     assert (stops(joint), stops(joint, single)) == (True, False)
     plans = [joint.plan, single.plan]
     assert [waiting.choose(plans, "v1.0.0", service) for service in ("", "shop", "mail")] == [0, 1, 0]
+
+
+def test_approving_a_version_that_does_not_wait_advises_the_option_for_a_saved_plan():
+    with pytest.raises(NotFound) as refusal:
+        waiting.choose([], "v1.0.0", "")
+    shown = hints.with_options(refusal.value.message, "./slipway prod", "approve")
+    assert shown.endswith("name a saved plan with --plan FILE")
