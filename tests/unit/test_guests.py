@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.task import results, results_info
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS, LAST, files, of_guests
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.guests.task import SIGNERS, guests
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import local_prod
 from support.environments import Environment
@@ -61,6 +61,21 @@ def test_a_second_run_completes_the_first_and_replaces_nothing(project, home):
     assert (add(project).signers, public.read_text()) == (["bob"], before)
     assert not add(project).changed
     assert (project / "local-prod/policy.yml").read_text() == "mine"
+
+
+def test_a_project_gets_the_same_files_from_a_collection_without_links_to_folders(tmp_path):
+    """ansible-galaxy leaves such links out if it gets the source by a relative path, or through a link."""
+    installed = tmp_path / "collection"
+    for folder in ("inventories", "examples/project", ".devcontainer"):
+        shutil.copytree(CHECKOUT / folder, installed / folder, symlinks=True)
+    for name in (LAST, "requirements.lock", "slipway", ".gitattributes", ".gitignore"):
+        shutil.copy(CHECKOUT / name, installed / name)
+    links_to_folders = [path for path in installed.rglob("*") if path.is_symlink() and path.is_dir()]
+    for link in links_to_folders:
+        link.unlink()
+    assert links_to_folders
+    assert files(installed, "shop") == files(CHECKOUT, "shop")
+    assert of_guests(installed, "shop") == of_guests(CHECKOUT, "shop")
 
 
 def test_other_environments_are_not_touched(project, home):

@@ -88,7 +88,10 @@ def small(found: Sequence[File]) -> list[File]:
 
 def of_guests(collection: Path, namespace: str) -> list[File]:
     """Return the inventories that a project gets on request. ``namespace``: that of the services in local."""
-    return _named(_inventories(collection, GUESTS.__contains__), namespace)
+    # The collection may lack its own links to this folder: ansible-galaxy leaves them out if the source's path is relative or has a link.
+    shared_settings = [File(f"inventories/{guest}/group_vars", "../local/group_vars", link=True) for guest in GUESTS]
+    own_files = [file for file in _inventories(collection, GUESTS.__contains__) if file not in shared_settings]
+    return _named([*shared_settings, *own_files], namespace)
 
 
 def _inventories(collection: Path, wanted: Callable[[str], bool]) -> list[File]:
