@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -292,6 +293,15 @@ def test_a_missing_setting_and_a_misspelt_provider_are_told_together() -> None:
     said = typed("site.yml", "-i", "dev", "-e", "slipway_domain=", "-e", "cluster_provider=ekss")
     assert "slipway_domain is not set: set it in inventories/dev/group_vars/all.yml" in said
     assert "cluster_provider is ekss: write kind or eks or existing" in said
+
+
+def test_an_empty_setting_is_reported_at_the_line_that_overrides_the_others(tmp_path: Path) -> None:
+    inventory = shutil.copytree(CHECKOUT / "inventories/local", tmp_path / "local")
+    (inventory / "host_vars").mkdir(exist_ok=True)
+    (inventory / "host_vars/localhost.yml").write_text('---\nslipway_domain: ""\n')
+    arguments = ("-i", str(inventory), "-e", f"slipway_state_dir={tmp_path}/state")
+    assert "host_vars/localhost.yml:2:1: slipway_domain is not set: write its value in that line" in typed("site.yml", *arguments, "--check")
+    assert "the inventory has no value for slipway_domain; to see where, run:" in typed("playbooks/status.yml", *arguments)
 
 
 def test_what_a_provider_needs_is_asked_for_before_aws_is() -> None:

@@ -8,6 +8,8 @@
     that: cluster_provider == 'existing' or cluster_provider ~ '_result' in query('ansible.builtin.varnames', '_result$')
     fail_msg: >-
       {{ slipway.run.problems | map(attribute='message') | join('; ') or __slipway_returned.unknown | slipway.platform.printable
+         or (slipway.run.missing and 'the inventory has no value for ' ~ slipway.run.missing | join(', ') ~ '; to see where, run: '
+             ~ lookup('slipway.platform.playbook_command', 'site', check=true))
          or 'environment ' ~ slipway_environment ~ ' does not exist yet; to create it, run: ' ~ lookup('slipway.platform.playbook_command', 'site') }}
     quiet: true
 

@@ -129,14 +129,21 @@ def check(request: Request, machine: Machine, further: Further = lambda _invalid
     raise InvalidInput("\n".join(lines), findings=errors, warnings=warning_texts(problems))
 
 
+def of_empty_settings(settings: Mapping[str, Any]) -> list[Problem]:
+    """Return a problem for each empty setting, so that the check of the inventory finds its line."""
+    return [Problem.about(name, "is not set", "write its value in that line") for name, value in settings.items() if value == ""]
+
+
 def _with_causes_of_unset(request: Request) -> Request:
     """If a line of the inventory tells why a setting has no value, stop for that line. The setting is written there.
 
-    An empty text needs no explanation: its other problems only follow from it.
+    An empty text needs only its line, since a value in another file may not override it. Its other problems only follow from it.
     """
     unset = {problem.subject for problem in _settings(request)}
-    empty = {name for name, value in request.settings.items() if value == ""}
+    empty = {problem.subject: problem for problem in of_empty_settings(request.settings)}
+    lines = {problem.subject: problem.location for problem in request.problems if problem.location.line}
     remaining = [problem for problem in request.problems if problem.subject not in empty]
+    remaining += [replace(problem, location=lines[name]) for name, problem in empty.items() if name in lines]
     causes = [problem for problem in remaining if problem.subject in unset and problem.location.file]
     explained = {cause.subject for cause in causes}
     settings = {name: value for name, value in request.settings.items() if name not in explained}

@@ -59,7 +59,8 @@ def preflight(
     params["ports"] = {int(port): str(setting) for port, setting in params["ports"].items()}
     params["disk"] = {str(path): float(size) for path, size in params["disk"].items()}
     given = _given(params.pop("problems"), params.pop("checks"))
-    problems = _of_inventory(judge, given, params["packages"]) if params.pop("inventory") else list(given)
+    to_locate = [*given, *checks.of_empty_settings(params["settings"])]
+    problems = _of_inventory(judge, to_locate, params["packages"]) if params.pop("inventory") else list(given)
     if aws:
         params["packages"] = {**params["packages"], "boto3": "boto3"}
     account, differences = _account(params["environment"], aws, given, progress)
