@@ -89,7 +89,8 @@ class Judge:
         for one in (each for each in wanted if each.type in NOUNS):
             predicate = statements.predicate(one.type, one.fields, key.name, now)
             try:
-                warnings += _judged(self.rules, _fact(self.rules, one.type, predicate, key), plan, now)
+                fact = _fact(self.rules, one.type, predicate, key, plan.requester if plan else "")
+                warnings += _judged(self.rules, fact, plan, now)
             except InvalidInput as error:
                 start = f"nothing was signed: the {NOUNS[one.type]} by {key.name} would not count in {self.environment}"
                 raise InvalidInput(f"{start}: {error.message}") from None
@@ -122,7 +123,7 @@ class Judge:
         part = self.rules.part(approvals.Approvals) if self.rules else None
         if not (self.rules and part):
             return None
-        people = {each for each in part.people if not approvals.same_person(each, plan.requester)}
+        people = _may_approve(part, plan.requester)
         given, trust = set(people), Trust.from_files(self.rules.keys)
         harms = {one.image.partition("@")[2]: one.fields.get("accepts", ()) for one in wanted}
         for image in (Reference.parse(one.image) for one in wanted if one.type == "approved"):
@@ -147,7 +148,7 @@ class Judge:
             )
 
 
-def _fact(rules: Policy, kind: str, predicate: Mapping[str, Any], key: Signer) -> Fact:
+def _fact(rules: Policy, kind: str, predicate: Mapping[str, Any], key: Signer, requester: str) -> Fact:
     """Read a statement as if the key had signed it."""
     keys = Trust.from_files(rules.keys).keys
     owner = next((name for name, each in keys.items() if fingerprint(each) == key.key_id), "")
@@ -155,12 +156,27 @@ def _fact(rules: Policy, kind: str, predicate: Mapping[str, Any], key: Signer) -
         known = rules.keys[key.name]
         raise InvalidInput(f"the policy has another key under that name: sign with the private key of {known}")
     if not owner:
-        advice = f"add the public key to `keys` of the policy, or let one of {names(keys)} sign"
-        raise InvalidInput(f"the policy has no key of {key.name}: {advice}")
+        raise InvalidInput(f"the policy has no key of {key.name}: {_without_key(rules, kind, key.name, requester)}")
     signed = [Signed(Statement(statements.predicate_type(kind), (Subject("image", _IMAGE),), predicate), owner, "")]
     if not (found := statements.facts(signed)):
         raise InvalidInput(f"the policy has this key under the name {owner}: sign as {owner}")
     return found[0]
+
+
+def _may_approve(gate: approvals.Approvals, requester: str) -> set[str]:
+    return {each for each in gate.people if not approvals.same_person(each, requester)}
+
+
+def _without_key(rules: Policy, kind: str, signer: str, requester: str) -> str:
+    """Return the advice for a signer whom the policy does not know. An approval or a bypass needs more than a key."""
+    gate = rules.part(approvals.Approvals)
+    if kind == "approved" and gate:
+        setting, people = "approvals.from", _may_approve(gate, requester)
+    elif kind == "bypassed" and rules.bypass.people:
+        setting, people = "bypass.from", set(rules.bypass.people)
+    else:
+        return f"add the public key to `keys` of the policy, or let one of {names(rules.keys)} sign"
+    return f"add the public key to `keys` of the policy and {signer} to {setting}, or let one of {names(people)} sign"
 
 
 def _judged(rules: Policy, fact: Fact, plan: Plan | None, now: datetime) -> Iterator[str]:
@@ -186,7 +202,7 @@ def _approval(rules: Policy, candidate: Candidate, fact: Fact, now: datetime) ->
     if part is None:
         raise InvalidInput("the policy has no gate `approvals`, so the promotion needs no approval")
     if flaw := approvals.flaw(part, candidate, fact, now):
-        others = {each for each in part.people if not approvals.same_person(each, candidate.requester)}
+        others = _may_approve(part, candidate.requester)
         raise InvalidInput(f"{fact.by} {flaw}; by approvals.from of the policy, {names(others)} can approve it")
 
 

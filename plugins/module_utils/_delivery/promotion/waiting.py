@@ -147,8 +147,9 @@ def choose(plans: Sequence[Plan], version: str, service: str) -> int:
     fitting = [index for index in found if (len(plans[index].changes) == 1) == bool(service)]
     found = fitting or found
     if not found:
-        others = "; ".join(map(name_of, plans)) or "none"
-        raise NotFound(f"no promotion of {version} waits; there are: {others}. Promote it first, or name a saved plan with -e plan=FILE")
+        others = "; ".join(map(name_of, plans))
+        advice = f"name one that waits ({others}), promote this one first" if plans else "name the environment in which it waits, promote it first"
+        raise NotFound(f"no promotion of {version} waits in this environment: {advice}, or name a saved plan with -e plan=FILE")
     if len(found) > 1:
         names = "; ".join(name_of(plans[index]) for index in found)
         raise InvalidInput(f"several promotions of {version} wait ({names}): name the service, or withdraw them and promote again")

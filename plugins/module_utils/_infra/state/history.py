@@ -259,11 +259,11 @@ def chosen(revisions: Sequence[Revision], wanted: str) -> Revision:
     if wanted == "previous" and now and pending(revisions):
         return now
     good = [r for r in revisions if r.status in (DEPLOYED, SUPERSEDED)]
-    known = ", ".join(str(r.number) for r in good if r != now or pending(revisions)) or "none"
+    known = ", ".join(str(r.number) for r in good if r != now or pending(revisions))
     if wanted == "previous":
         before = [r for r in good if now and r.number < now.origin and r.digest != now.digest]
         if not before:
-            raise InvalidInput(f"there is no release before the current one ({now.number if now else 'none'}); revisions to go back to: {known}")
+            raise InvalidInput(f"there is no release before the current one ({now.number if now else 'none'}); revisions to go back to: {known or 'none'}")
         return _whole(before[-1], now)
     match = next((r for r in good if str(r.number) == wanted), None)
     if match is None:
@@ -281,9 +281,12 @@ def _whole(revision: Revision, now: Revision | None) -> Revision:
 
 
 def _refusal(wanted: str, known: str) -> str:
+    version = f"; for a version, write: rollback {wanted}" if re.fullmatch(r"v\d[\w.-]*", wanted) else ""
+    if not known:
+        shown = wanted if wanted.isdecimal() else repr(wanted)
+        return f"revision {shown} is not available to go back to, and the history has no other successful release{version}"
     if re.fullmatch(r"0|[1-9][0-9]*", wanted):
         return f"revision {wanted} is not available to go back to; choose one of {known}, or previous"
-    version = f"; for a version, write: rollback {wanted}" if re.fullmatch(r"v\d[\w.-]*", wanted) else ""
     return f"revision is {wanted!r}: write previous, or the number of a revision to go back to ({known}){version}"
 
 

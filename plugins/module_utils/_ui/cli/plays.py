@@ -26,14 +26,20 @@ def call(line: Line) -> tuple[str, dict[str, str]]:
         raise InvalidInput(f"{line.verb} got an empty word; write ./slipway {line.environment} {line.verb} {verb.usage}")
     variables = {**play.fixed, **({play.word: ",".join(line.words)} if any(line.words) else {}), **_options(verb, play, line)}
     if need := lacking(play, variables):
-        wanted = verb.usage.strip("[]") if need == play.word else f"--{need} {verb.options[need].value}"
-        example = verb.examples[0].format(service="SERVICE")
-        raise InvalidInput(f"{line.verb} needs {wanted}, as in: ./slipway {line.environment} {example}")
+        raise InvalidInput(_needs(verb, play, line, need))
     for name in line.options:
         if (other := verb.options[name].beside) and other not in line.options:
             wanted = f"--{other} {verb.options[other].value}".strip()
             raise InvalidInput(f"--{name} has no effect without --{other}: add {wanted}, or leave it out")
     return play.playbook, variables
+
+
+def _needs(verb: Verb, play: Play, line: Line, need: str) -> str:
+    """Return the error for a missing word or option."""
+    if need != play.word:  # an example would lack the other options, and one of them, such as --lift, may reverse the command
+        return f"{line.verb} needs --{need} {verb.options[need].value}: add it to your command"
+    example = verb.examples[0].format(service="SERVICE")
+    return f"{line.verb} needs {verb.usage.strip('[]')}, as in: ./slipway {line.environment} {example}"
 
 
 def _fits(play: Play, line: Line) -> bool:

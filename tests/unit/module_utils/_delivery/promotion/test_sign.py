@@ -100,6 +100,8 @@ def test_a_statement_is_refused_exactly_if_its_gate_would_not_count_it(prod, see
     ("kind", "given", "said"),
     [
         ("reject", {"name": "dave"}, "has no key of dave"),
+        ("approve", {"name": "dave"}, "and dave to approvals.from, or let one of ada sign"),
+        ("bypass", {"name": "dave"}, "and dave to bypass.from, or let one of"),
         ("reject", {"key": "dave"}, "has another key under that name"),
         ("approve", {"name": "dave", "key": "ada"}, "sign as ada"),
         ("approve", {"name": "bob"}, "bob is not an approver; by approvals.from of the policy, ada can"),

@@ -290,6 +290,13 @@ def test_no_text_becomes_a_revision(client: Client, typed: str) -> None:
     assert statuses(client) == {1: "superseded", 2: "deployed"}
 
 
+@pytest.mark.parametrize("typed", ["0", "7", "none"])
+def test_a_history_of_one_release_offers_no_revision(client: Client, typed: str) -> None:
+    go(client, NAMESPACE, config_map("one"))
+    with pytest.raises(InvalidInput, match=r"the history has no other successful release$"):
+        go(client, revision=typed)
+
+
 def config_map(value: str) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "flags"}, "data": {"flags.json": value}}
 

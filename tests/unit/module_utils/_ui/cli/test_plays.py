@@ -118,6 +118,7 @@ def test_paths_count_from_the_callers_folder_and_lists_add_up(tmp_path, monkeypa
         ("promote", "promote needs VERSION, as in: ./slipway prod promote v1.4.0"),
         ("promote v1 --save p.json", "add --check"),
         ("reject shop:v1", "reject needs --reason TEXT"),
+        ("reject shop:v1 --lift", "reject needs --reason TEXT: add it to your command$"),
         ("rollback --service shop", "--service only with a VERSION"),
         ("rollback v1 --revision 2", "--revision only without a VERSION"),
         ("rollback ''", "empty word"),
