@@ -40,6 +40,10 @@ class Approvals:
     people: frozenset[str]
     valid: timedelta
 
+    def approvers_for(self, requester: str) -> set[str]:
+        """Return the people who may approve this person's promotion. Nobody approves their own."""
+        return {person for person in self.people if not same_person(person, requester)}
+
 
 def gate(part: Approvals, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
     if why := facts.why_unknown(FACTS, candidate.digest):
@@ -54,7 +58,7 @@ def gate(part: Approvals, candidate: Candidate, facts: Facts, now: datetime) -> 
     count = f"{len(given)} of {part.quorum} approvals ({names(given)})"
     if len(given) >= part.quorum:
         return allow(GATE, count)
-    open_to = {person for person in part.people - given if not same_person(person, candidate.requester)}
+    open_to = part.approvers_for(candidate.requester) - given
     flaws = dict.fromkeys(f"{by} {why}" for by, why in ignored if by not in given)
     not_counted = f"; not counted: {'; '.join(flaws)}" if flaws else ""
     return deny(GATE, "quorum", f"{count} of this plan; {names(open_to)} can approve it{not_counted}")

@@ -123,7 +123,7 @@ class Judge:
         part = self.rules.part(approvals.Approvals) if self.rules else None
         if not (self.rules and part):
             return None
-        people = _may_approve(part, plan.requester)
+        people = part.approvers_for(plan.requester)
         given, trust = set(people), Trust.from_files(self.rules.keys)
         harms = {one.image.partition("@")[2]: one.fields.get("accepts", ()) for one in wanted}
         for image in (Reference.parse(one.image) for one in wanted if one.type == "approved"):
@@ -163,15 +163,11 @@ def _fact(rules: Policy, kind: str, predicate: Mapping[str, Any], key: Signer, r
     return found[0]
 
 
-def _may_approve(gate: approvals.Approvals, requester: str) -> set[str]:
-    return {each for each in gate.people if not approvals.same_person(each, requester)}
-
-
 def _without_key(rules: Policy, kind: str, signer: str, requester: str) -> str:
     """Return the advice for a signer whom the policy does not know. An approval or a bypass needs more than a key."""
     gate = rules.part(approvals.Approvals)
     if kind == "approved" and gate:
-        setting, people = "approvals.from", _may_approve(gate, requester)
+        setting, people = "approvals.from", gate.approvers_for(requester)
     elif kind == "bypassed" and rules.bypass.people:
         setting, people = "bypass.from", set(rules.bypass.people)
     else:
@@ -202,7 +198,7 @@ def _approval(rules: Policy, candidate: Candidate, fact: Fact, now: datetime) ->
     if part is None:
         raise InvalidInput("the policy has no gate `approvals`, so the promotion needs no approval")
     if flaw := approvals.flaw(part, candidate, fact, now):
-        others = _may_approve(part, candidate.requester)
+        others = part.approvers_for(candidate.requester)
         raise InvalidInput(f"{fact.by} {flaw}; by approvals.from of the policy, {names(others)} can approve it")
 
 

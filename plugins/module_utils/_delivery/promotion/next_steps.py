@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import tried
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals, same_person
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import LOOK_BEFORE, Remedy, moment, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import consent, waiting
@@ -142,7 +142,7 @@ def _approvals(saved: Saved, run: Run) -> Iterator[str]:
     plan, now, valid = saved.plan, timestamps.parse(saved.created), run.approvals.valid
     given = [one for one in saved.approvals if tried.accepts(one, consent.harms_of(saved, one["service"]))]
     counted = {(one["service"], one["by"]) for one in given if now < min(timestamps.parse(one["expires"]), timestamps.parse(one["time"]) + valid)}
-    people = sorted(person for person in run.approvals.people if not same_person(person, plan.requester))
+    people = sorted(run.approvals.approvers_for(plan.requester))
     missing = [person for person in people if not all((one.service, person) in counted for one in plan.changes)]
     which = {"plan": run.file} if run.file and not run.kept else _which(saved, run)
     for person in missing[: max(run.approvals.quorum - len(people) + len(missing), 0)]:
