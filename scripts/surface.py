@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check the public interface, which docs/start/upgrade.md describes.
 
-python scripts/surface.py            write the current interface to scripts/surface.json; all of it must stay from then on
+python scripts/surface.py            write the current interface to scripts/surface.json
 python scripts/surface.py --check    list everything in that file that the checkout lacks or restricts; the exit status is 1 if there is anything
 
-A new module or role needs its entry at once, other new names when they are released. Steps of playbooks gain none.
-An intended incompatible change needs a major version: write the file again with it.
+A new module or role needs its entry at once, other new names when they are released. Internal modules have none.
+To break something on purpose, such as an unsafe default, give its upgrade step in CHANGELOG.md, and write the file again.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 import re
 import sys
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -29,13 +29,17 @@ from support.tree import documentation, is_step, module_names, plugin  # noqa: E
 
 # Maps names such as ``modules/vpc/options/name`` to the properties of an option. Entries without properties only have to exist.
 Surface = dict[str, dict[str, Any]]
+_ADVICE = (
+    "Users' programs depend on this. If they gain from the break, give the upgrade step under "
+    '"Breaking changes" in CHANGELOG.md, and run python scripts/surface.py.'
+)
 _TAKEN = ("type", "elements", "choices", "default", "required")
 
 
 def surface() -> Surface:
     """Return the public interface of this checkout."""
     found: Surface = {}
-    for name in module_names():
+    for name in filter(is_promised, module_names()):
         found |= {f"modules/{name}": {}, **options(f"modules/{name}", documentation(name).get("options"))}
         found |= {f"modules/{name}/returns/{key}": {} for key in yaml.safe_load(plugin("modules", name).RETURN) or {}}
     for path in CHECKOUT.glob("roles/*/meta/argument_specs.yml"):
@@ -50,6 +54,11 @@ def surface() -> Surface:
     variables = (yaml.safe_load(path.read_text()) or {} for path in CHECKOUT.glob("inventories/**/*.yml") if path.name != "policy.yml")
     found |= {f"inventory variable {name}": {} for names in variables for name in names if name != "all"}
     return found | commands() | json_output() | extra_variables() | environment_variables() | callbacks()
+
+
+def is_promised(module: str) -> bool:
+    """The page of the role ``backup`` offers ``backup_access`` to users, although the playbooks use it as a step."""
+    return module == "backup_access" or not is_step(module)
 
 
 def commands() -> Surface:
@@ -114,13 +123,6 @@ def text_of(*patterns: str) -> str:
     return "\n".join(path.read_text() for pattern in patterns for path in CHECKOUT.glob(pattern))
 
 
-def promises(before: Surface, now: Surface, steps: Collection[str]) -> Surface:
-    """Return what must keep working from now on. Steps of playbooks keep their promises, and gain none."""
-    of_steps = {name for name in now if name.startswith("modules/") and name.split("/")[1] in steps}
-    kept = {name: before[name] for name in of_steps & before.keys()}
-    return kept | {name: taken for name, taken in now.items() if name not in of_steps}
-
-
 def options(owner: str, spec: Mapping[str, Any] | None) -> Surface:
     """Return the options of an argument spec, including nested ones."""
     found: Surface = {}
@@ -175,13 +177,12 @@ def narrowed(name: str, before: Mapping[str, Any], now: Mapping[str, Any]) -> It
 def main(arguments: list[str]) -> int:
     before, now = json.loads(BASELINE.read_text()), surface()
     if arguments != ["--check"]:
-        now = promises(before, now, list(filter(is_step, module_names())))
         lines = (f"{json.dumps(name)}: {json.dumps(taken, sort_keys=True)}" for name, taken in sorted(now.items()))
         BASELINE.write_text("{\n" + ",\n".join(lines) + "\n}\n")
         return 0
     found = list(breaks(before, now))
     if found:
-        print(*found, "Users' programs depend on this: keep the old way working, too (docs/start/upgrade.md).", sep="\n")
+        print(*found, _ADVICE, sep="\n")
     return bool(found)
 
 

@@ -10,5 +10,5 @@ class ModuleDocFragment:
 options: {}
 notes:
   - This module is a step of Slipway's own playbooks. Use the playbook or the role instead.
-  - Its options and results from before this mark keep working. Later ones can change in any release.
+  - Its options and results can change in any release.
 """

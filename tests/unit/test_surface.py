@@ -50,11 +50,21 @@ def test_additions_and_newer_versions_are_no_break(tool: Any) -> None:
     assert list(tool.breaks(before, now)) == []
 
 
-def test_a_step_keeps_its_promises_and_gains_none(tool: Any) -> None:
-    before = {"modules/tide": {}, NAME: PLACE}
-    more = {"modules/tide/options/day": {"type": "str"}, "modules/wind": {}, "modules/tides": {}}
-    now = {**before, **more, NAME: {**PLACE, "type": "raw"}}
-    assert tool.promises(before, now, ["tide", "wind"]) == {**before, "modules/tides": {}}
+def test_only_modules_for_users_are_promised(tool: Any) -> None:
+    guarded = json.loads(tool.BASELINE.read_text())
+    modules = {name.split("/")[1] for name in guarded if name.startswith("modules/")}
+    assert set(filter(tool.is_step, modules)) == {"backup_access"}
+    assert "image_promote" in modules
+
+
+def test_a_changed_default_passes_once_it_is_written_to_the_baseline(tool, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(tool, "BASELINE", tmp_path / "surface.json")
+    tool.BASELINE.write_text(json.dumps({NAME: PLACE}))
+    monkeypatch.setattr(tool, "surface", lambda: {NAME: {**PLACE, "default": "south"}})
+    assert tool.main(["--check"]) == 1
+    assert "Breaking changes" in capsys.readouterr().out
+    assert tool.main([]) == 0
+    assert tool.main(["--check"]) == 0
 
 
 def test_what_people_type_is_guarded(tool: Any) -> None:
