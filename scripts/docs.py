@@ -26,6 +26,7 @@ sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import limits, verbs  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema, variables  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import DANGERS  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import upgrade_steps  # noqa: E402
 from support import index as manual  # noqa: E402
 from support.tree import CORE, documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
@@ -37,10 +38,23 @@ ARCHITECTURE = CHECKOUT / "docs/design/architecture.md"
 DOCSITE = CHECKOUT / "docs/docsite/rst/guides.rst"
 TABLE_BEGINS = "<!-- `make docs` writes the rest from each `__init__.py`. -->\n"
 GENERAL, AWS, STEPS = "General modules", "Modules for AWS", "Steps of Slipway's playbooks"
+WAIVERS = """\
+If going on could give a wrong result, lose data or expose something, Slipway stops before it changes anything. The
+message says how to remove the danger. If you may accept it instead, the message also prints the line to write:
+
+```yaml
+slipway_waivers:
+  unheard_alerts: [stage]
+```
+
+Each key is a kind of danger, and its list names the services, environments or other things for which you accept it.
+There are no wildcards, and no switch for all. `slipway_waivers` is an ordinary variable, so it also holds for a role
+or a module in your own playbook.
+"""
 PARTS = {
     GENERAL: "Use these in your own playbooks.",
     AWS: "Use these in your own playbooks, beside those of amazon.aws.",
-    STEPS: "The playbooks and roles call these for you. They have [fewer promises](../start/upgrade.md).",
+    STEPS: "The playbooks and roles call these for you. They [may change](../start/upgrade.md#compatibility-promises) with any release.",
 }
 
 
@@ -62,6 +76,7 @@ def pages() -> dict[Path, str]:
     written[Path("inventory.md")] = inventory_page()
     written[Path("verbs.md")] = verbs_page()
     written[Path("upgrade-steps.md")] = upgrade_steps_page()
+    written[Path("waivers.md")] = waivers_page()
     written[Path("limits.md")] = limits_page()
     written[Path("README.md")] = "\n".join(index) + "\n"
     return {path: GENERATED + text for path, text in written.items()}
@@ -141,6 +156,12 @@ def upgrade_steps_page() -> str:
     for topic, steps in groupby(upgrade_steps.table(), lambda step: step.topic):
         lines += ["", f"## {topic}", "", "| Sign | Step | Printed |", "| --- | --- | --- |"]
         lines += [f"| {step.sign} | {step.action} | {'yes' if step.conditions else ''} |" for step in steps]
+    return "\n".join(lines) + "\n"
+
+
+def waivers_page() -> str:
+    lines = ["# Waivers", "", WAIVERS, "| Key | Lists | You accept |", "| --- | --- | --- |"]
+    lines += [f"| `{name}` | {danger.subjects} | {danger.risk} |" for name, danger in sorted(DANGERS.items())]
     return "\n".join(lines) + "\n"
 
 

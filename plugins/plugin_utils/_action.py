@@ -20,7 +20,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator, Validati
 from ansible.module_utils.errors import UnsupportedError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._base import documented, fence, modules
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented, fence, modules, waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base import variables as _variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import Result, failure, to_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
@@ -177,7 +177,8 @@ class CoreAction(ActionBase):
         options = _habits.kubeconfig_content(self.argument_spec, self._task.args, checked.validated_parameters)
         habits = _habits.applied(self.argument_spec, options, search_path, self._loader, is_shipped)
         progress = _hide if getattr(self._task, "no_log", False) else _show
-        with _turns.taken(self._task, variables), habits as params:
+        waived = self._templar.template(variables[waivers.VARIABLE]) if waivers.VARIABLE in variables else None
+        with _turns.taken(self._task, variables), waivers.applied(waived), habits as params:
             result = to_json(self.work(params, self._task.check_mode, progress))
         return result | {"diff": []} if self.diff_if_shown and not self._task.diff else result
 

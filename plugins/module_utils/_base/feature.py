@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple, Protocol
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger, Waivers
 
 Option = dict[str, Any]
 """An option of an argument spec of Ansible, with some additions.
@@ -38,7 +39,11 @@ class SettingsLike(Protocol):
     @property
     def own(self) -> Mapping[str, Any]: ...
     @property
+    def waivers(self) -> Waivers: ...
+    @property
     def unset(self) -> frozenset[str]: ...
+    @property
+    def slipway_environment(self) -> str: ...
     @property
     def slipway_project(self) -> str: ...
     @property
@@ -154,3 +159,5 @@ class Feature(NamedTuple):
     """The derived values, which playbooks read as ``slipway.<key>``."""
     charts: Callable[[EnvironmentLike], Mapping[str, Mapping[str, Any]]] = lambda _: {}
     """Returns the values of the charts of ``helm.catalog`` that it needs, by the name of the release."""
+    dangers: Sequence[Danger] = ()
+    """The kinds of danger that its checks refuse, and that ``slipway_waivers`` may name."""

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, TEXTS, Feature, Option, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_text
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import DANGERS, FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.infrastructure import role_inputs
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import DEFAULTS, PROVIDERS
 
@@ -45,6 +45,10 @@ _COMMON: Variables = {
     "slipway_state_namespace": ("Namespace of the environment's state and Lease.", {}),
     "slipway_lease_wait": ("Seconds to wait for another run that is changing the environment.", {"like": "lease.wait"}),
     "slipway_purge": ("Whether C(teardown.yml) also removes the data that it would keep.", {"type": "bool", "default": False}),
+    "slipway_waivers": (
+        "Dangers that you accept, each with the names for which you do. The reference has a page with all waivers.",
+        {"options": dict.fromkeys(sorted(DANGERS), TEXTS)},
+    ),
     STRICT: ("Whether a probable mistake in the inventory stops a run. Otherwise it is a warning.", {"type": "bool", "default": False}),
     OWN: ("Names of your own variables that resemble Slipway's, with C(*) for any text. They are not checked.", TEXTS),
     "cluster_provider": ("Type of cluster. V(kind) is embedded in this machine.", {"choices": list(PROVIDERS["cluster_provider"])}),

@@ -49,3 +49,4 @@ FEATURES = (
     postgres.FEATURE,
     answers.FEATURE,
 )
+DANGERS = {danger.name: danger for feature in FEATURES for danger in feature.dangers}

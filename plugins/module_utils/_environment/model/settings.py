@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Waivers
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
@@ -66,6 +67,7 @@ class Settings:
     slipway_charts: Sequence[Mapping[str, Any]] = ()
     slipway_tree: Mapping[str, Any] = field(default_factory=dict)
     slipway_backups: Mapping[str, Any] = field(default_factory=dict)
+    slipway_waivers: Mapping[str, Any] = field(default_factory=dict)
     slipway_project_dir: str = ""
     slipway_images_lock: str = ""
     slipway_state_dir: str = ""
@@ -166,6 +168,10 @@ class Settings:
             )
             for name in sorted(set(names) - listed)
         ]
+
+    @property
+    def waivers(self) -> Waivers:
+        return Waivers.read(self.slipway_waivers)
 
     @property
     def asks_router(self) -> bool:
