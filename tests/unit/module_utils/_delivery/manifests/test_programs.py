@@ -12,10 +12,11 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
-from support import score
+from support import score, stored
 from support.own_manifests import BOARD, check, deployment, pod, put, refusal, render, repository, service, thing
 
 pytestmark = pytest.mark.slow
@@ -61,6 +62,17 @@ def test_the_description_gives_the_same_objects_for_prod(tmp_path: Path, name: s
     shutil.rmtree(tmp_path / "repository")
     assert render(item | {"source": str(Kept(None, tmp_path).unpack(description))}).definitions == wanted.definitions
     assert wanted.services["board"]["replicas"] == 3
+
+
+@pytest.mark.parametrize("form", ["chart", "kustomize", "files"])
+def test_a_stored_service_spec_still_gives_its_deployment(tmp_path: Path, form: str) -> None:
+    example = stored.read("own-manifests-1.json")[form]
+    opened = bundle.decode(example["content"].encode())
+    assert opened.hash == example["hash"]
+    rendered = render({"source": str(Kept(None, tmp_path).unpack(opened.description))})
+    now, then = score.only(rendered, "Deployment"), example["deployment"]
+    assert (now["spec"]["replicas"], now["spec"]["selector"]) == (2, then["spec"]["selector"])
+    assert now["metadata"]["annotations"][labels.WRITTEN_IN] == then["metadata"]["annotations"][labels.WRITTEN_IN]
 
 
 @pytest.mark.parametrize("action", ["randAlphaNum 20", "now | unixEpoch"])

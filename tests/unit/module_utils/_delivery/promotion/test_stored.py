@@ -7,6 +7,7 @@ The second line of the ledger is dated a minute before the first; the plan was m
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -18,13 +19,18 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, plan, sent, statements, summary
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import Survey
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import tried
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import data_facts, ledger, plan, sent, statements, summary
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared, Request, Service, prepare
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
-from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, decode, encode
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Document
 from support import signing, stored
 from support.registry import FakeRegistry, serve
 
@@ -121,3 +127,25 @@ def test_a_statement_of_a_newer_release_may_be_a_rejection(registry: Registry) -
     found = attached.read(registry, "stage/hello", subject.digest, Trust({"new": key.public_key})).statements
     with pytest.raises(Conflict, match="attestations/rejected/v2: this was written by a newer release"):
         statements.facts(found)
+
+
+def test_a_trial_with_its_verification_and_consents_opens_the_gate(tmp_path: Path) -> None:
+    example = stored.read("trial-1.json")
+    trust = Trust.from_files({path.stem: path for path in stored.unpack(example["keys"], tmp_path).iterdir()})
+    documents = [Document("trials", name, text.encode(), "") for name, text in example["trials"].items()]
+    cluster: Any = SimpleNamespace(environment="prod", read=lambda _group: documents)
+    (trial,) = data_facts.TRIAL_SERIES.read(cluster, trust)
+    opened = [dsse.check(dsse.parse(json.loads(text)["dsseEnvelope"]), trust) for text in example["attached"]]
+    signed = [attached.Signed(decode(each.payload, each.payload_type), each.signer, "") for each in opened]
+    facts = Facts(statements.facts(signed), trials=(trial,))
+    assert statements.problems(signed) == ()
+
+    digest = trial.predicate["services"][0]["digest"]
+    (verification,) = facts.of("verified", digest)
+    answers = verification.predicate["answers"]
+    assert (Survey.from_json(answers).to_json(), answers[0]["pages"][2]["path"]) == (answers, "/orders")
+
+    part = tried.Tried(frozenset({"ci"}), approvers=Approvals(2, frozenset({"ada", "bob"}), timedelta(days=1)))
+    candidate = Candidate("shop", "shop", digest, "prod", "stage", "v1.0.0-rc.1", "mia", trial.predicate["plan"])
+    verdict = tried.gate(part, candidate, facts, trial.time + timedelta(hours=1))
+    assert (verdict.outcome, verdict.harms) == ("allow", ("loses:shop-db/orders.note", "breaks:shop:/"))

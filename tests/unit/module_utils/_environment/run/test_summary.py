@@ -122,3 +122,9 @@ def test_programs_find_what_they_found_in_version_1(tmp_path: Path) -> None:
     versions, stages = {"kubernetes": "v1.35.0"}, (Stage("build", 1.5),)
     write(Summary("local", service.url, "tls/ca.crt", "kubeconfig", "hello", (service,), versions, stages, ("a note",), ("make verify",)), tmp_path / "s.json")
     assert json.loads((tmp_path / "s.json").read_text()) == {**stored.read("summary-1.json"), "format": 1}
+
+
+def test_the_answers_of_an_earlier_result_open() -> None:
+    answers = tuple(Answer(**answer) for answer in stored.read("summary-answers-1.json"))
+    assert [(answer.cut_off, answer.fails) for answer in answers] == [(False, False), (True, True), (False, True)]
+    assert lines(replace(SUMMARY, answers=answers))[1] == "local is released, but not available: blog fails"
