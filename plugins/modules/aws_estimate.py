@@ -42,9 +42,17 @@ options:
     type: dict
     suboptions:
       version:
-        description: Kubernetes version. The control plane costs more after the end of standard support.
+        description: >-
+          Kubernetes version. The control plane costs more after the end of standard support. If empty, the estimate
+          assumes a version with standard support.
         type: str
-        default: "1.35"
+        default: ""
+      logs:
+        description: Control plane logs that go to CloudWatch.
+        type: list
+        elements: str
+        default: [api, audit, authenticator]
+        version_added: 0.2.0
       zones:
         description: Availability zones of the cluster.
         type: list

@@ -38,7 +38,9 @@ options:
     type: list
     elements: str
   version:
-    description: Kubernetes version, such as V('1.35'). If omitted, a new cluster gets the EKS default, and an existing one keeps its version.
+    description: >-
+      Kubernetes version, such as V('1.36'). If omitted, a new cluster gets the newest that EKS offers, and an existing
+      one keeps its version.
     type: str
   ignore_insights:
     description: Whether to upgrade even if upgrade insights report problems or are unknown, or if node groups do not have the cluster's version.

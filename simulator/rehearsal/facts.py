@@ -11,6 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+from simulator.eks.versions import VERSIONS
+
 
 class RehearsalError(Exception):
     """The rehearsal cannot run. The message gives the reason and the remedy."""
@@ -109,6 +111,7 @@ def read(file: Path) -> Facts:
 
 def older_than_eks(here: str, eks: str) -> str:
     """Return a warning if the rehearsal's Kubernetes (v1.34.3) is older than the environment's (1.35); else ""."""
+    eks = eks or next(iter(VERSIONS))  # a new cluster gets the newest
     ours, theirs = ([int(number) for number in re.findall(r"[0-9]+", version)[:2]] for version in (here, eks))
     if ours >= theirs:
         return ""

@@ -136,8 +136,6 @@
 
     - name: Write the versions of Kubernetes here and on EKS
       ansible.builtin.copy:
-        content: "{{ {'here': kind_result.kubernetes_version, 'eks': eks_version | default(__defaults.eks_version) | string} | to_json }}"
+        content: "{{ {'here': kind_result.kubernetes_version, 'eks': eks_version | default('') | string} | to_json }}"
         dest: "{{ rehearsal_around }}/versions.json"
         mode: "0644"
-      vars:
-        __defaults: "{{ lookup('ansible.builtin.file', playbook_dir ~ '/../../roles/eks/defaults/main.yml') | from_yaml }}"

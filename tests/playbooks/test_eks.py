@@ -215,3 +215,15 @@ def test_three_hosts_with_tags_of_their_own_share_one_network(site: Site) -> Non
     created = Counter(call.operation for call in site.aws.log)
     assert (created["CreateVpc"], created["CreateCluster"]) == (1, 1)
     assert len(site.aws.client("ec2").describe_vpcs(Filters=[{"Name": "is-default", "Values": ["false"]}])["Vpcs"]) == 1
+
+
+def test_without_a_version_the_cluster_and_its_nodes_keep_theirs(site: Site) -> None:
+    site.inputs |= MANAGED
+    succeeded(site.run())
+    again = succeeded(site.run(eks_version=""))
+    assert (again.writes, again.result["kubernetes_version"]) == ([], "v1.34")
+
+
+def test_without_a_version_a_new_cluster_gets_the_newest(site: Site) -> None:
+    succeeded(site.run("--check", eks_version=""))
+    assert succeeded(site.run(eks_version="")).result["kubernetes_version"] == "v1.36"

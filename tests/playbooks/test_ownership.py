@@ -220,6 +220,12 @@ def test_what_roles_of_an_earlier_commit_made_without_tags_stays_ours(prod: Envi
         environ = prod.aws.environ | {"ANSIBLE_CONFIG": str(checkout / "ansible.cfg")}
         done = ansible_playbook(*HERE, play, extra=given, environ=environ, meanwhile=lambda: prod.aws.clock.advance(60))
         assert done.returncode == 0, done.stdout
+        if checkout == earlier:
+            # Nothing tells an untagged secret from another team's, so it has to be adopted.
+            refused = ansible_playbook(*HERE, play, extra=given, environ=prod.aws.environ)
+            assert "the secret shop/session in eu-central-1 was not created by Slipway" in said(refused)
+            adopted = [{"Key": "slipway:managed", "Value": "true"}]
+            prod.aws.client("secretsmanager").tag_resource(SecretId="shop/session", Tags=adopted)
     assert {operation for operation in prod.writes if "Tag" not in operation} <= {"PutLifecyclePolicy"}
     assert "TagRole" in prod.writes, "the earlier commit has set no tags"
 

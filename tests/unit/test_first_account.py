@@ -41,7 +41,7 @@ def test_the_shipped_version_has_half_a_year_of_standard_support(file: str) -> N
 
 
 def test_no_existing_cluster_gets_the_version_of_new_projects(project: Path) -> None:
-    assert load_yaml(CHECKOUT / "roles/eks/defaults/main.yml")["eks_version"] == "1.35"
+    assert load_yaml(CHECKOUT / "roles/eks/defaults/main.yml")["eks_version"] == "", "the cluster keeps its own"
     for file in FILES:
         assert load_yaml(project / file)["eks_version"] == load_yaml(CHECKOUT / file)["eks_version"]
         edit(project / file, "^eks_version: .*", 'eks_version: "1.35"')

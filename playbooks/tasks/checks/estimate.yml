@@ -28,6 +28,7 @@
       external-secrets: "{{ (secrets_provider == 'aws') | int }}"
     __slipway_estimated_cluster:
       version: "{{ eks_version | default(omit) }}"
+      logs: "{{ eks_logs | default(omit) }}"
       zones: "{{ eks_zones }}"
       nat: "{{ slipway.estimated_cluster.nat }}"
       interface_endpoints: "{{ eks_interface_endpoints | default(omit) }}"

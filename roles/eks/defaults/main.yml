@@ -4,7 +4,7 @@ eks_cluster: slipway
 eks_vpc: {}
 eks_tag_nodes: false
 eks_pod_roles: {}
-eks_version: "1.35"
+eks_version: ""
 eks_cidr: 10.20.0.0/16
 eks_service_cidr: 172.20.0.0/16
 eks_peers: []
@@ -24,7 +24,7 @@ eks_oidc: {}
 eks_addons:
   - name: metrics-server
   - name: kube-state-metrics
-eks_addon_upgrades: true
+eks_addon_upgrades: false
 eks_default_storage_class: true
 eks_shared_storage: false
 eks_keep_data: true

@@ -88,9 +88,11 @@ argument_specs:
         default: {}
         version_added: 0.1.0
       eks_version:
-        description: Kubernetes version. The role upgrades by one minor version at a time, and never downgrades.
+        description: >-
+          Kubernetes version. If empty, a new cluster gets the newest that EKS offers, and an existing one keeps its
+          own. The role upgrades by one minor version at a time, and never downgrades.
         type: str
-        default: "1.35"
+        default: ""
       eks_cidr:
         description: Address range of the VPC. It can't be changed later.
         type: str
@@ -139,7 +141,7 @@ argument_specs:
         type: bool
         default: false
       eks_logs:
-        description: Control plane logs to keep.
+        description: Control plane logs to keep. CloudWatch charges by volume, and V(audit) is by far the largest.
         type: list
         elements: str
         default: [api, audit, authenticator]
@@ -252,7 +254,7 @@ argument_specs:
       eks_addon_upgrades:
         description: With V(false), an installed add-on keeps a compatible version, unless its item names an exact one.
         type: bool
-        default: true
+        default: false
       eks_default_storage_class:
         description: Whether volumes without a StorageClass use C(gp3), and snapshots of them without a class, too.
         type: bool

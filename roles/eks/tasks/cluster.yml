@@ -2,7 +2,7 @@
 - name: Ensure the control plane
   slipway.platform.eks_cluster:
     name: "{{ eks_name }}"
-    version: "{{ eks_version }}"
+    version: "{{ eks_version or omit }}"
     role_arn: "{{ __eks_iam.roles[eks_name ~ '-cluster'].arn }}"
     upgrade_policy: STANDARD
     access_mode: API

@@ -3,7 +3,7 @@
 - name: Ensure the node groups
   slipway.platform.eks_nodegroup:
     cluster: "{{ eks_name }}"
-    cluster_version: "{{ eks_version }}"
+    cluster_version: "{{ __eks_version }}"
     nodegroups: "{{ __eks_nodegroups }}"
     tags: "{{ __eks_tags }}"
     timeout: "{{ eks_timeout }}"
@@ -18,7 +18,7 @@
 - name: Ensure the add-ons
   slipway.platform.eks_addon:
     cluster: "{{ eks_name }}"
-    cluster_version: "{{ eks_version }}"
+    cluster_version: "{{ __eks_version }}"
     addons: "{{ __eks_addons }}"
     upgrades: "{{ eks_addon_upgrades }}"
     tags: "{{ __eks_tags }}"
@@ -28,7 +28,7 @@
 - name: Upgrade the node groups to the cluster's version
   slipway.platform.eks_nodegroup:
     cluster: "{{ eks_name }}"
-    cluster_version: "{{ eks_version }}"
+    cluster_version: "{{ __eks_version }}"
     nodegroups: "{{ __eks_late_nodegroups }}"
     tags: "{{ __eks_tags }}"
     timeout: "{{ eks_timeout }}"

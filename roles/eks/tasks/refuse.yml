@@ -3,7 +3,7 @@
 - name: Check the cluster settings
   slipway.platform.eks_cluster:
     name: "{{ eks_name }}"
-    version: "{{ eks_version }}"
+    version: "{{ eks_version or omit }}"
     role_arn: (known after apply)
     upgrade_policy: STANDARD
     subnets: [(known after apply), (known after apply)]
@@ -50,7 +50,7 @@
 - name: Check the add-ons
   slipway.platform.eks_addon:
     cluster: "{{ eks_name }}"
-    cluster_version: "{{ eks_version }}"
+    cluster_version: "{{ eks_version or __eks_checked.version }}"
     addons: "{{ __eks_addon_parts.addons }}"
     upgrades: "{{ eks_addon_upgrades }}"
     tags: *tags
@@ -62,7 +62,7 @@
 - name: Check the node groups
   slipway.platform.eks_nodegroup:
     cluster: "{{ eks_name }}"
-    cluster_version: "{{ eks_version }}"
+    cluster_version: "{{ eks_version or __eks_checked.version }}"
     nodegroups: "{{ [__eks_later] | product(eks_nodegroups) | map('list') | map('combine') | list }}"
     tags: *tags
     only_own: true

@@ -171,8 +171,12 @@ __eks_addons: "{{ (__eks_all_addons | slipway.platform.addon_parts(eks_name, __e
 
 __eks_nodegroup_defaults: {role_arn: "{{ __eks_node_role }}", subnets: "{{ __eks_vpc.private_subnets.values() | list }}"}
 __eks_nodegroups: "{{ [__eks_nodegroup_defaults] | product(eks_nodegroups) | map('list') | map('combine') | list }}"
+# In check mode, the cluster still has the version from before its upgrade.
+__eks_version: "{{ eks_version or __eks_cluster.version }}"
 # Node groups to upgrade: their version differs from the cluster's, and the inventory sets none for them.
-__eks_behind: "{{ __eks_groups.nodegroups | default([]) | rejectattr('version', 'equalto', eks_version | string) | map(attribute='name') }}"
+__eks_behind: >-
+  {{ __eks_groups.nodegroups | default([]) | rejectattr('version', 'equalto', __eks_version | string)
+     | map(attribute='name') }}
 __eks_late_nodegroups: >-
   {{ __eks_nodegroups | selectattr('name', 'in', __eks_behind) | rejectattr('version', 'defined') | map('combine', {'version': 'cluster'}) }}
 

@@ -29,7 +29,7 @@ observability_logs_retention: 7d
 observability_spans_per_second: 1000
 observability_image_generation: "1"
 observability_addon: slipway
-observability_addon_upgrades: true
+observability_addon_upgrades: false
 observability_timeout: 300
 
 # For a team's own stack.

@@ -192,7 +192,7 @@ argument_specs:
       observability_addon_upgrades:
         description: On EKS, install each new version of the CloudWatch add-on. With V(false), a compatible one stays.
         type: bool
-        default: true
+        default: false
       observability_timeout:
         description: Time limit for all programs to become ready, in seconds.
         type: int

@@ -228,8 +228,6 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
         settings = "".join(map(text_of, sorted(folder.glob(f"inventories/{name}/group_vars/*.yml"))))
         if "role/slipway-deliver" in settings and f"role/slipway-deliver-{name}" not in settings:
             yield f"add the role slipway-deliver-{name} to eks_access of {name} as an admin, and deploy that first"
-        if "cluster_provider: eks" in settings and "eks_addon_upgrades" not in settings:
-            yield f"to pin the add-ons of {name}, set eks_addon_upgrades and observability_addon_upgrades to false"
     if planned.before:
         yield from (step.for_terminal() for step in upgrade_steps.applying(folder))
         yield f"check the signs that no file of the project shows: {DOCUMENTATION}/reference/upgrade-steps.md"

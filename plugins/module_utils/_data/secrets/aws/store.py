@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import ours, texts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import ensure, read
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import Request, Secret
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID
@@ -34,7 +34,7 @@ class InAws(Store):
 
     @property
     def owner(self) -> Owner:
-        return Owner(self.tags, only_own=bool(ours(self.tags)))
+        return Owner.marking(self.tags)
 
     def having(self, names: Collection[str]) -> set[str]:
         found = read.read(self.aws, Request(tuple(Secret(f"{self.prefix}/{name}") for name in names)))
@@ -46,7 +46,7 @@ class InAws(Store):
         return entries.get(ENTRY) if isinstance(entries, dict) else None
 
     def put(self, name: str, value: str, check_mode: bool) -> bool:
-        secret = Secret(f"{self.prefix}/{name}", {ENTRY: value}, kms_key=self.kms_key, tags=self.tags)
+        secret = Secret(f"{self.prefix}/{name}", {ENTRY: value}, kms_key=self.kms_key, tags=self.owner.tags)
         return ensure.ensure(self.aws, Request((secret,), owner=self.owner), check_mode).changed
 
     def names(self) -> set[str]:
@@ -66,7 +66,8 @@ class InAws(Store):
     def put_back(self, saved: Saved, over: bool) -> Iterable[str]:
         wanted = []
         for name, each in saved.exported.items():
-            wanted.append(Secret(f"{self.prefix}/{name}", text=each["text"], tags=texts({**self.tags, **each["tags"]})))
+            tags = texts({**self.owner.tags, **each["tags"]})
+            wanted.append(Secret(f"{self.prefix}/{name}", text=each["text"], tags=tags))
         there = read.read(self.aws, Request(tuple(Secret(each.name) for each in wanted)))
         # The backups have every secret below the prefix, so a foreign one must not stop a rebuild.
         stays = self.owner.guard(self.aws, read.as_resources(there), deleting=True)

@@ -94,7 +94,7 @@ def _make(aws: Aws, wanted: ClusterSpec, versions: Offered, check_mode: bool) ->
     plan_ = plan.make(wanted, versions, aws.region)
     result = Result({}, {wanted.name: plan_.after}, ("create",), wanted.name, warnings=tuple(step.warning for step in plan_.steps if step.warning))
     if check_mode:
-        version = wanted.settings.get("version", versions.default)
+        version = plan_.after["version"]
         later: dict[str, Any] = dict.fromkeys(_MADE, LATER)
         services = wanted.settings.get("service_cidr", LATER)
         result = replace(result, service_cidr=services, dns_address=dns_address(services))

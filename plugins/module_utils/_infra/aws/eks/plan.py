@@ -62,11 +62,12 @@ def update(now: Settings, tags: Mapping[str, str], wanted: ClusterSpec, offered:
 
 def make(wanted: ClusterSpec, offered: Offered, region: str) -> Plan:
     """Plan a new cluster. Raises ``InvalidInput`` for missing or impossible settings."""
-    settings = state.AT_CREATION | wanted.settings
+    # EKS's own default can be a version whose standard support ends within months.
+    settings = {"version": offered.newest} | state.AT_CREATION | wanted.settings
     missing = [key for key in ("role_arn", "subnets") if not settings.get(key)]
     if missing:
         raise InvalidInput(f"{' and '.join(missing)}: there is no cluster {wanted.name} in {region} yet; set these options to create it")
-    version = settings.get("version", offered.default)
+    version = settings["version"]
     if version != LATER:
         offered.checked(version, region)
         refuse_policy(settings["upgrade_policy"], "", version, offered)

@@ -50,8 +50,8 @@ class Offered:
         return next((each for each in self.versions if each.version == version), Support(version))
 
     @property
-    def default(self) -> str:
-        return next((each.version for each in self.versions if each.default), "")
+    def newest(self) -> str:
+        return self.versions[0].version if self.versions else ""
 
     def checked(self, version: str, region: str) -> str:
         """Return the version if clusters can have it. Raises ``InvalidInput``."""

@@ -50,6 +50,22 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
     yield from _of_services(settings)
     if settings.cluster_provider == "eks":
         yield from _of_network(settings)
+        yield from _of_balancer(settings)
+
+
+def _of_balancer(settings: SettingsLike) -> Iterator[Problem]:
+    """Only Auto Mode brings a controller. Without one, the run would create the cluster, and then wait in vain."""
+    balancer = settings.ingress_aws
+    if settings.eks_nodes != "managed" or settings.ingress_provider != "aws":
+        return
+    controller = str(balancer.get("controller") or "")
+    is_named = bool(controller or balancer.get("class_name"))
+    # A company's cluster may have Auto Mode beside its node groups.
+    is_absent = settings.creates_eks and controller.startswith("eks.amazonaws.com/")
+    if is_absent or not is_named:
+        cause = "with eks_nodes: managed, Auto Mode creates no load balancer"
+        remedy = "write gateway.k8s.aws/alb and install the AWS Load Balancer Controller, or write eks_nodes: auto"
+        yield Problem.at("ingress_aws.controller", cause, remedy)
 
 
 def _of_services(settings: SettingsLike) -> Iterator[Problem]:

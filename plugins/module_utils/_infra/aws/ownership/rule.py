@@ -27,14 +27,12 @@ class Kind:
 
     ``tag_command``: of the AWS CLI, with the fields id, key and value.
     ``trace``: tells whether a resource without our tags is ours all the same.
-    ``leaves_no_trace``: an earlier release may have made one that nothing tells from a foreign one, if it had no tags.
     ``is_shared``: every environment may change it, but only the one in its tag may delete it.
     """
 
     noun: str
     tag_command: str
     trace: Callable[[Aws, Resource], bool] | None = None
-    leaves_no_trace: bool = False
     is_shared: bool = False
 
 
@@ -73,8 +71,6 @@ class Owner:
             return True
         if tagging.ours(resource.tags):
             return not self._other_environment(resource) or (kind.is_shared and not deleting)
-        if kind.leaves_no_trace and tagging.ours(self.tags) == MANAGED:
-            return True
         return kind.trace is not None and kind.trace(aws, resource)
 
     def guard(self, aws: Aws, resources: Iterable[Resource], deleting: bool) -> set[str]:

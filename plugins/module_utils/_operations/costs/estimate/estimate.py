@@ -143,7 +143,7 @@ def _addresses(request: Request) -> int | None:
 
 def _control_plane(cluster: Cluster, region: str, today: date) -> Iterator[Line]:
     yield line("EKS control plane", 1, region, "eks")
-    ends = STANDARD_SUPPORT.get(cluster.version)
+    ends = STANDARD_SUPPORT.get(cluster.version) if cluster.version else date.max
     if ends is None:
         yield Line(f"support of Kubernetes {cluster.version}", 1, None)
     elif today >= ends:
@@ -178,6 +178,8 @@ def _notes(request: Request, today: date) -> Iterator[str]:
         yield f"the cluster is shared ({cluster.shared_as}): its whole cost is included here, but only the nodes for the pods of {request.environment}"
     if cluster and today >= STANDARD_SUPPORT.get(cluster.version, date.max):
         yield f"standard support of Kubernetes {cluster.version} ended on {STANDARD_SUPPORT[cluster.version]}: an upgrade ends its surcharge"
+    if cluster and cluster.has_audit_log:
+        yield "the total leaves out the cluster's audit log (eks_logs), which can cost more than the control plane"
     if request.metrics and request.services:
         yield "the first three dashboards of an account are free; the pods of the add-on for CloudWatch are not counted"
     if cluster and cluster.nodegroups is None and request.pods:

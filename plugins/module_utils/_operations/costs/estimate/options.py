@@ -52,6 +52,7 @@ class Cluster:
     endpoints: int
     nodegroups: tuple[NodeGroup, ...] | None
     shared_as: str
+    has_audit_log: bool = False
 
 
 @dataclass(frozen=True)
@@ -129,6 +130,7 @@ def _cluster(given: Mapping[str, Any]) -> Cluster:
         endpoints=len(given["interface_endpoints"]) * zones,
         nodegroups=None if given["nodes"] == "auto" else tuple(_nodegroup(each) for each in given["nodegroups"]),
         shared_as=given["shared_as"],
+        has_audit_log="audit" in given["logs"],
     )
 
 

@@ -136,7 +136,7 @@ def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(run, ear
     assert after["requirements.txt"].endswith("\n# ours\nnetaddr==1.3\n")
     assert after["requirements.txt"].lower().count("pyyaml==") == 1
     assert pinned(earlier).items() > {"https://git.acme.org/slipway.git": PIN, "a.b": "1"}.items()
-    for words in ("pip install", "roles on AWS", "slipway-deliver-stage to eks_access", "add-ons of dev"):
+    for words in ("pip install", "roles on AWS", "slipway-deliver-stage to eks_access"):
         assert any(words in step for step in shown.steps), words
     assert not run(earlier, upgrade=True, commit=PIN).changed
 

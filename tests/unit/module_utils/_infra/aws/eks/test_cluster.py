@@ -482,3 +482,11 @@ def test_a_cluster_that_is_still_made_is_deleted_once_it_is_there(rig: Rig) -> N
 def test_what_can_not_be_is_said_before_anything_is_touched(rig: Rig, args: dict[str, Any], says: str) -> None:
     with rig.nothing_written(), pytest.raises(InvalidInput, match=says):
         rig.ensure(**args)
+
+
+def test_without_a_version_a_new_cluster_gets_the_newest_and_an_existing_one_keeps_its_own(rig: Rig) -> None:
+    assert rig.ensure(check=True, version=None).version == "1.36"
+    assert rig.ensure(name="new", version=None).version == "1.36"
+    rig.ensure()
+    with rig.nothing_written():
+        assert rig.ensure(version=None).version == "1.34"

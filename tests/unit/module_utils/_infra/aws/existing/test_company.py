@@ -28,6 +28,8 @@ from support.inventories import Verdict
 from support.tree import CHECKOUT, load_yaml
 
 EXAMPLE = load_yaml(CHECKOUT / "examples/company/group_vars/all.yml")
+OPEN_CONTROLLER = EXAMPLE["ingress_aws"] | {"controller": "gateway.k8s.aws/alb"}
+AUTO_MODE = EXAMPLE["ingress_aws"] | {"controller": "eks.amazonaws.com/gateway-alb"}
 ZONES = ["eu-central-1a", "eu-central-1b", "eu-central-1c"]
 ANYWHERE = IPv4Network("0.0.0.0/0")
 
@@ -236,6 +238,11 @@ def environment(**changes) -> Environment:
         ({"eks_cluster": "existing", "eks_vpc": None}, "write eks_vpc"),
         ({"eks_cluster": "existing", "slipway_namespace": "shop"}, "write shop-company"),
         ({"eks_nat": "single"}, "remove eks_nat"),
+        ({"eks_nodes": "managed"}, "write gateway.k8s.aws/alb"),
+        ({"eks_nodes": "managed", "eks_cluster": "existing"}, "write gateway.k8s.aws/alb"),
+        ({"eks_nodes": "managed", "ingress_aws": OPEN_CONTROLLER}, None),
+        ({"eks_nodes": "managed", "ingress_aws": AUTO_MODE}, "write gateway.k8s.aws/alb"),
+        ({"eks_nodes": "managed", "ingress_aws": AUTO_MODE, "eks_cluster": "existing"}, None),
         ({"eks_vpc": EXAMPLE["eks_vpc"] | {PUBLIC: []}}, "scheme: internal"),
         ({"aws_permissions_boundary": "workloads"}, "not the ARN of a policy"),
         ({"postgres_readers": [{"name": "power_bi", "service": "hello"}]}, "postgres_readers: `power_bi`"),

@@ -154,12 +154,13 @@ def succeeded(result: Options) -> Options:
 
 @every_kind
 @pytest.mark.parametrize("is_tagged", [False, True], ids=["untagged", "tagged"])
-def test_a_twin_stays_as_it_is_until_it_is_adopted(company: Company, case: Case, is_tagged: bool) -> None:
+@pytest.mark.parametrize("tags", [OURS, {}], ids=["task with tags", "task without tags"])
+def test_a_twin_stays_as_it_is_until_it_is_adopted(company: Company, case: Case, is_tagged: bool, tags: Tags) -> None:
     twin = plant(company, case, (foreign_tags(case.kind) or FOREIGN_TAGS[1]) if is_tagged else {})
     before = twin.look()
-    refusal = case.ensure(company).get("msg", "")
+    refusal = case.ensure(company, tags=tags).get("msg", "")
     assert f" {case.name} in {company.aws.region} was not created by Slipway" in refusal
-    assert not succeeded(case.remove(company))["changed"]
+    assert not succeeded(case.remove(company, tags=tags))["changed"]
     assert (company.aws.writes, twin.look()) == ({}, before)
 
     adopt(company.aws, refusal)
@@ -205,10 +206,11 @@ def test_foreign_alarms_below_the_prefix_are_neither_deleted_nor_muted(company: 
     assert (alarms.loud(), twin.look()) == (["shop/down"], before)
 
 
-def test_the_secret_store_leaves_a_foreign_secret(company: Company) -> None:
+@pytest.mark.parametrize("tags", [OURS, {}], ids=["with tags", "without tags"])
+def test_the_secret_store_leaves_a_foreign_secret(company: Company, tags: Tags) -> None:
     twin = company.secret("slipway/prod/token", {})
     before = twin.look()
-    given = {"region": company.aws.region, "profile": "", "prefix": "slipway/prod", "tags": OURS}
+    given = {"region": company.aws.region, "profile": "", "prefix": "slipway/prod", "tags": tags}
     store = open_store(given, lambda _line: None)
     with pytest.raises(Conflict, match="To adopt it"):
         store.put("token", "ours", check_mode=False)

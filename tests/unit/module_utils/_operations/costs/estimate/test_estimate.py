@@ -341,6 +341,7 @@ def test_the_table_as_people_see_it() -> None:
         "             the load balancer; requests (KMS, Secrets Manager, Route 53, S3); pods beyond the replicas in the",
         "             inventory; volumes of pods; storage that grows; surcharges for rotated keys; the hosted zone, which",
         "             exists already; taxes and discounts",
+        "  note       the total leaves out the cluster's audit log (eks_logs), which can cost more than the control plane",
         "",
     ]
 
@@ -383,3 +384,9 @@ def test_backups_are_paid_by_use_in_their_own_region() -> None:
     result = asked(database={}, backups={"bucket_region": "eu-west-1", "standby_region": "eu-west-1"})
     told = " ".join(" ".join(result.lines).split())
     assert "backups in S3 in eu-west-1, $0.023 a GB and month; backups of RDS in eu-west-1, $0.095 a GB and month" in told
+
+
+@pytest.mark.parametrize("logs", [["api"], ["api", "audit"]])
+def test_the_audit_log_is_named_with_its_setting(logs: list[str]) -> None:
+    notes = asked(cluster={"zones": ZONES, "logs": logs}).notes
+    assert any("eks_logs" in note for note in notes) == ("audit" in logs)
