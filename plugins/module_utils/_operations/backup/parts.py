@@ -12,7 +12,6 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, Protocol, TypeVar
 
@@ -20,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.listing import is_accepted
 
 KINDS = {
     "postgres": "postgres.kind:Postgres",
@@ -120,15 +120,21 @@ Fingerprint = Mapping[str, Item]
 
 @dataclass(frozen=True)
 class Changed:
-    """The files that changed while a point was saved, so that nothing proves their copies. ``names``: the first of them."""
+    """The files that changed while a point was saved, so that nothing proves their copies. ``names``: the first of them.
+
+    ``databases``: those of which SQLite gave no copy.
+    """
 
     count: int = 0
     names: tuple[str, ...] = ()
+    databases: tuple[str, ...] = ()
 
     def beyond(self, accepted: Sequence[str]) -> Changed:
         """Leave out the files that fit a pattern. Only * covers those whose names are unknown."""
-        names = tuple(name for name in self.names if not any(fnmatchcase(name, each) for each in accepted))
-        return Changed() if "*" in accepted else Changed(self.count - len(self.names) + len(names), names)
+        known = dict.fromkeys((*self.names, *self.databases))
+        names = tuple(name for name in known if not is_accepted(name, accepted, name in self.databases))
+        unknown = 0 if "*" in accepted else self.count - len(known)
+        return Changed(unknown + len(names), names)
 
     def __str__(self) -> str:
         said = f"{self.count:,} {'file' if self.count == 1 else 'files'} that changed during the save"

@@ -60,7 +60,7 @@ def fingerprint_of(items: Mapping[str, Any]) -> Fingerprint:
 
 
 def changed_in(record: Mapping[str, Any]) -> Changed:
-    return Changed(record["moving"], tuple(record.get("changed", ())))
+    return Changed(record["moving"], tuple(record.get("changed", ())), tuple(record.get("databases", ())))
 
 
 class Jobs:
@@ -191,7 +191,9 @@ class Jobs:
 
     def _work_to_save(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
         keep = self.context.store.given.settings.keep.total_seconds()
-        task = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
+        task: dict[str, Any] = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
+        if may_change := part.declared.get("may_change"):
+            task["may_change"] = list(may_change)
         return self._work(job, part.namespace, part, source, task, access.grant(self.context.store, part.namespace, repository(part), check_mode=check_mode))
 
     def _work(self, name: str, namespace: str, part: Part, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:

@@ -141,8 +141,11 @@ class Volume:
 
     def check(self, part: Part, copy: Copy) -> list[str]:
         """Return the differences from the source that the restore found. A drill, whose copy is in another namespace, also asks whether saving works."""
-        damage = _restored(self._claim(copy.namespace or part.namespace, exchange.name_of(part, copy.label))).get("damage", [])
-        failure = self.jobs.last_failure(part) if copy.namespace else ""
+        restored = _restored(self._claim(copy.namespace or part.namespace, exchange.name_of(part, copy.label)))
+        damage = restored.get("damage", [])
+        if not copy.namespace:  # a drill tells of unproven files in its check of the content
+            return [*damage, *filter(None, [restored.get("doubt")])]
+        failure = self.jobs.last_failure(part)
         return [*damage, *([f"its last backup failed: {failure}"] if failure else [])]
 
     def swap(self, part: Part, label: str, keep_as: str) -> None:
@@ -191,6 +194,7 @@ class Volume:
         if record["moving"]:
             self.context.progress(f"{part.name}: restored, but not compared: {changed_in(record)}")
         restored = {"at": point.at.isoformat(), **saved, **(found if len(json.dumps(found)) < _ANNOTATION else {"damage": found["damage"]})}
+        restored["doubt"] = part.doubt(changed_in(record))
         return _copy(exchange.end_copy(client, part, label, namespace, {_RESTORED: json.dumps(restored)}), elsewhere)
 
     def on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:

@@ -9,7 +9,8 @@ import hashlib
 import json
 import os
 import stat
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import NamedTuple
 
@@ -35,6 +36,10 @@ class Entry(NamedTuple):
     size: int
     state: str
     hash: str = ""
+
+    @property
+    def inode(self) -> str:
+        return self.state.partition(" ")[0]
 
 
 def walk(root: Path) -> Iterator[Entry]:
@@ -123,6 +128,17 @@ def write(file: Path, entries: Iterable[Entry]) -> None:
 def read(file: Path) -> Iterator[Entry]:
     with file.open() as stream:
         yield from (Entry(*read_json(line, file.name)) for line in stream)
+
+
+def state_of(path: Path) -> str:
+    """Return a text that changes with every write; empty if there is no such file."""
+    found = _stat(path)
+    return f"{_state(found)} {found.st_size}" if found else ""
+
+
+def is_accepted(name: str, may_change: Sequence[str], is_database: bool = False) -> bool:
+    """Tell whether the inventory lets a file change during a save. No wildcard gives up a whole SQLite database."""
+    return name in may_change or (not is_database and any(fnmatchcase(name, each) for each in may_change))
 
 
 def _names(root: Path, below: str) -> list[str]:

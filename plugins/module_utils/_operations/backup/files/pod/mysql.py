@@ -7,12 +7,14 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-from collections.abc import Iterable, Mapping
+import tempfile
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import listing
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import listing, mysql_rows
 
 FILE = "dump.sql"
 DEADLINE = 24 * 3600
@@ -23,14 +25,85 @@ _TABLE = re.compile(rb"-- Dumping data for table `(.*)`\n")
 _ROW = re.compile(rb"(?:INSERT INTO (?:`[^`]*`|[^`])*? VALUES )?(\(.*\))[,;]\n")
 """Each row has a line. If a statement names the columns, its first row follows on the same line."""
 _END = b"-- Dump completed\n"
+_EXACT = b"-- Each FLOAT has all its digits\n"
 
 
 def dump(server: Mapping[str, str], file: Path) -> listing.Summary:
     """Write a dump of one moment. ``server``: its ``database``, and its ``socket`` or else its ``host`` and the file of its ``users``."""
-    options, env = _login(server)
-    command.run(["mariadb-dump", *options, *_CONTENT, f"--result-file={file}", "--databases", "--", server["database"]], deadline=DEADLINE, env=env)
+    tables = _tables(server)
+    return _dump_exactly(server, file, tables) if mysql_rows.has_floats(tables) else _dump_plainly(server, file)
+
+
+def dump_again(server: Mapping[str, str], file: Path) -> listing.Summary:
+    """Replace a loaded dump with a new one of the same form, so that their hashes can be compared."""
+    with file.open("rb") as lines:
+        exact = lines.readline() == _EXACT
+    return dump(server, file) if exact else _dump_plainly(server, file)
+
+
+def _dump_plainly(server: Mapping[str, str], file: Path) -> listing.Summary:
+    _run_dump(server, file, *_CONTENT)
     with file.open("rb") as lines:
         return summary(lines)
+
+
+def _run_dump(server: Mapping[str, str], file: Path, *content: str) -> None:
+    options, env = _login(server)
+    argv = ["mariadb-dump", *options, *content, f"--result-file={file}", "--databases", "--", server["database"]]
+    command.run(argv, deadline=DEADLINE, env=env)
+
+
+def _dump_exactly(server: Mapping[str, str], file: Path, tables: Sequence[mysql_rows.Table]) -> listing.Summary:
+    """Take the structure from mariadb-dump, after the snapshot of the rows, so that no sequence is behind them."""
+
+    def structure(*options: str) -> bytes:
+        with tempfile.NamedTemporaryFile() as part:
+            _run_dump(server, Path(part.name), *_CONTENT, "--no-data", *options)
+            return Path(part.name).read_bytes()
+
+    with file.open("wb") as written, _rows(server, tables) as lines:
+        written.write(_EXACT + structure("--skip-triggers").removesuffix(_END) + mysql_rows.SETTINGS)
+        for table in tables:
+            written.writelines(mysql_rows.inserts(table, lines))
+        written.write(structure("--no-create-db", "--no-create-info", "--skip-routines", "--skip-events"))
+    if _tables(server) != tables:
+        raise CommandFailed("a migration changed the tables during the dump: repeat it")
+    with file.open("rb") as lines:
+        return summary(lines)
+
+
+@contextmanager
+def _rows(server: Mapping[str, str], tables: Sequence[mysql_rows.Table]) -> Iterator[Iterator[bytes]]:
+    """Yield the output of ``mysql_rows.script`` once its snapshot exists."""
+    argv, env = _batch(server)
+    with tempfile.TemporaryFile() as script, tempfile.TemporaryFile() as errors:
+        script.write(mysql_rows.script(tables))
+        script.seek(0)
+        with subprocess.Popen(argv, stdin=script, stdout=subprocess.PIPE, stderr=errors, env=env) as client:
+            assert client.stdout
+            client.stdout.readline()
+            yield client.stdout
+            client.stdout.read()
+        if client.returncode:
+            errors.seek(0)
+            raise CommandFailed(f"MariaDB did not send all rows: {_error(errors.read(), client.returncode)}")
+
+
+def _tables(server: Mapping[str, str]) -> list[mysql_rows.Table]:
+    argv, env = _batch(server)
+    return mysql_rows.tables_of(command.run([*argv, f"--execute={mysql_rows.COLUMNS}"], deadline=600, env=env).stdout)
+
+
+def _batch(server: Mapping[str, str]) -> tuple[list[str], dict[str, str]]:
+    options, env = _login(server)
+    streaming = ("--batch", "--quick", "--unbuffered", "--skip-column-names", "--skip-reconnect", "--binary-mode")
+    return ["mariadb", *options, *streaming, f"--database={server['database']}"], env
+
+
+def _error(output: bytes, status: int) -> str:
+    """The rest of the message may quote a row."""
+    said = re.search(rb"ERROR \d+( \(\w+\))?( at line \d+)?", output)
+    return said[0].decode() if said else f"exit status {status}"
 
 
 def load(server: Mapping[str, str], file: Path) -> None:
@@ -43,9 +116,7 @@ def load(server: Mapping[str, str], file: Path) -> None:
         argv = ["mariadb", *options, "--binary-mode", "--comments", "--skip-print-query-on-error", "--skip-reconnect", drop]
         done = subprocess.run(argv, stdin=lines, capture_output=True, env=env, timeout=DEADLINE, check=False)
     if done.returncode:
-        # The rest of the message may quote a row.
-        said = re.search(rb"ERROR \d+( \(\w+\))?( at line \d+)?", done.stderr)
-        raise CommandFailed(f"MariaDB did not load the dump: {said[0].decode() if said else f'exit status {done.returncode}'}")
+        raise CommandFailed(f"MariaDB did not load the dump: {_error(done.stderr, done.returncode)}")
 
 
 def run_script(server: Mapping[str, str]) -> None:

@@ -28,7 +28,7 @@ Snapshot = Mapping[str, Any]
 class Saved:
     """``record``, ``data``: ids of snapshots. ``entries``: files or tables. ``read``: the slice that its job read without a fault, or 0.
 
-    ``moving``: the number of files that changed during the save.
+    ``moving``: the number of files that changed during the save. ``unproven``: those of them that nobody accepts.
     """
 
     record: str
@@ -39,11 +39,13 @@ class Saved:
     size: int = 0
     read: int = 0
     moving: int = 0
+    unproven: int = 0
 
     @property
     def tags(self) -> list[str]:
         values = {"of": self.data, "at": self.at.isoformat(), "name": self.name, "entries": self.entries, "size": self.size, "read": self.read}
-        return [RECORD, *(f"{key}={value}" for key, value in values.items()), f"moving={self.moving}"]
+        values |= {"moving": self.moving, "unproven": self.unproven}
+        return [RECORD, *(f"{key}={value}" for key, value in values.items())]
 
 
 def among(snapshots: Sequence[Snapshot]) -> list[Saved]:
@@ -61,7 +63,8 @@ def _recorded(snapshots: Sequence[Snapshot]) -> list[tuple[Saved, bool]]:
     for each in _ours(snapshots, RECORD):
         tags = dict(tag.partition("=")[::2] for tag in each["tags"])
         at = datetime.fromisoformat(tags["at"]).astimezone(UTC)
-        numbers = int(tags["entries"]), int(tags["size"]), int(tags["read"]), int(tags.get("moving", 0))
+        moving = int(tags.get("moving", 0))
+        numbers = int(tags["entries"]), int(tags["size"]), int(tags["read"]), moving, int(tags.get("unproven", moving))
         whole = tags["of"] in data and not is_remnant(each)
         found.append((Saved(each["id"], tags["of"], at, tags["name"], *numbers), whole))
     return sorted(found, key=lambda each: each[0].at)
@@ -76,6 +79,13 @@ def due(points: Sequence[Saved], now: datetime) -> int:
 
 
 def kept(points: Sequence[Saved], keep: timedelta) -> list[Saved]:
+    """Return the points that stay. An unproven point never takes the place of a proven one."""
+    proven = [point for point in points if not point.unproven]
+    stay = {*_by_age(proven, keep), *_by_age(points, keep)}
+    return [point for point in points if point in stay]
+
+
+def _by_age(points: Sequence[Saved], keep: timedelta) -> list[Saved]:
     """Return the points that stay. Ages count from the point before the newest, so that neither a long outage nor a wrong clock expires all at once.
 
     Within ``keep`` stay: all of two days, the last of each day, those with a name, and the two between which the data shrank by half. Whatever their age:

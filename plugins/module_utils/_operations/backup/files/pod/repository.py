@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import socket
 from collections.abc import Sequence
 from pathlib import Path
@@ -38,9 +39,10 @@ def unlock() -> None:
         restic("unlock", *(["--remove-all"] if ours else []))
 
 
-def save(folder: Path, tags: Sequence[str], parent: str = "") -> str:
+def save(folder: Path, tags: Sequence[str], parent: str = "", without: Sequence[str] = ()) -> str:
     """Save a folder, and return the id of the snapshot. Fail if a file can't be read, unless it was deleted meanwhile."""
-    options = [f"--host={points.HOST}", *(f"--tag={tag}" for tag in tags), f"--parent={parent}" if parent else "--force", f"--exclude={folder / listing.LOST}"]
+    options = [f"--host={points.HOST}", *(f"--tag={tag}" for tag in tags), f"--parent={parent}" if parent else "--force"]
+    options += [f"--exclude={_literal(folder / name)}" for name in (listing.LOST, *without)]
     faults: list[str] = []
 
     def note(line: str) -> None:
@@ -55,9 +57,14 @@ def save(folder: Path, tags: Sequence[str], parent: str = "") -> str:
     return str(read_json(done.stdout.splitlines()[-1], "restic's summary")["snapshot_id"])
 
 
-def restore(snapshot: str, name: str, target: Path) -> None:
+def _literal(path: Path) -> str:
+    """Return the pattern that fits only this path."""
+    return re.sub(r"[\\*?\[]", r"\\\g<0>", str(path))
+
+
+def restore(snapshot: str, name: str, target: Path, *options: str) -> None:
     """Restore the content of the saved folder ``name``. The labels of SELinux belong to the place, not to the data."""
-    restic("restore", "--no-lock", "--quiet", "--sparse", "--exclude-xattr=security.*", f"--target={target}", f"{snapshot}:/{name}")
+    restic("restore", "--no-lock", "--quiet", "--sparse", "--exclude-xattr=security.*", *options, f"--target={target}", f"{snapshot}:/{name}")
 
 
 def forget(ids: Sequence[str]) -> None:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import listing, mysql, points, redis, repository
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import listing, mysql, points, redis, repository, sqlite
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.points import DATA, RECORD, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import health
 
@@ -45,6 +45,7 @@ class Task:
     point: str = ""
     keep_seconds: float = 0
     may_be_empty: bool = False
+    may_change: Sequence[str] = ()
     server: Mapping[str, str] = field(default_factory=dict)
     claim: Mapping[str, Any] = field(default_factory=dict)
 
@@ -62,6 +63,7 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
     """Add a point. restic never reads the data that it has already, so a point with a name first reads it all.
 
     Only a scheduled job expires others: once a day, after it has read a slice of the repository without a fault.
+    A point with unproven files is kept, as it may be the best that is left, but its job fails and expires nothing.
     """
     repository.unlock()
     earlier = points.among(repository.snapshots())
@@ -70,8 +72,11 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
     if fault:
         progress(f"the repository is damaged, so this job repairs it, and reads all files anew: {fault}")
     with health.repairing(repository.restic) if fault else nullcontext():
-        point = replace(_save_data(task, last, not fault, clock, progress), read=0 if fault else due)
+        point = _save_data(task, last, not fault, clock, progress)
+        point = replace(point, read=0 if fault else due)
         point = replace(point, record=repository.save(task.scratch(RECORD), point.tags))
+    if point.unproven:
+        raise CommandFailed(_why_unproven(task, point))
     if point.read:
         repository.forget(points.expired(repository.snapshots(complete=True), timedelta(seconds=task.keep_seconds)))
     sizes = {"bytes": point.size, "previous_bytes": last.size if last else point.size}
@@ -84,6 +89,7 @@ def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, prog
     before, after = task.scratch("before") / FILES, task.scratch(RECORD) / FILES
     known = _known(task, last) if live and trusted else None
     data, since = last.data if last and known else "", int((at - _MAPPED).timestamp() * 1e9)
+    databases = sqlite.Copies(source, task.scratch(RECORD) / sqlite.FOLDER)
     # A pass in which nothing changed shows one moment. A further pass reads only what changed, so it is short and more likely to be undisturbed.
     for _ in range(_PASSES):
         if known and listing.changed_unseen(source, listing.read(known)):
@@ -92,22 +98,58 @@ def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, prog
         entries = sum(not entry.folder for entry in listing.read(before)) if used else 0
         if not entries:
             _refuse_emptied(task, last)
-        data = repository.save(source, [DATA], data)
-        at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
+        data = repository.save(source, [DATA], data, databases.files)
         listing.write(known := after, listing.settled(source, listing.read(before), since) if live else listing.read(before))
-        if not (moving := sum(1 for _ in _moving(after))):
+        # A row may name a file, so a pass follows each copy of a database.
+        busy = live and databases.take(listing.read(after))
+        at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
+        listing.write(before, databases.listed(listing.read(after)))
+        before.replace(after)
+        if not busy and not any(_moving(after)):
             break
-    else:
-        progress(f"{moving} of {entries} files changed during the save: the restore point has them as restic read them, and no hash of them")
+    changes = _changes(task, after, sorted(databases.missed))
+    if changes["moving"]:
+        progress(f"{changes['moving']} of {entries} files changed during the save, and are saved as restic read them")
     items = listing.summary(listing.read(after)) if tables is None else tables
-    changed = {"moving": moving, "changed": list(islice(_moving(after), _MOST_CHANGED))}
-    after.with_name(SUMMARY).write_text(json.dumps({"items": items, "claim": task.claim, **changed}))
-    return Saved("", data, at, task.name, entries, sum(entry.size for entry in listing.read(after)), moving=moving)
+    after.with_name(SUMMARY).write_text(json.dumps({"items": items, "claim": task.claim, **changes}))
+    size = sum(entry.size for entry in listing.read(after))
+    return Saved("", data, at, task.name, entries, size, moving=changes["moving"], unproven=changes["unproven"])
+
+
+def _changes(task: Task, file: Path, missed: Sequence[str]) -> dict[str, Any]:
+    """Count and name the files that changed during the save. ``missed``: the databases that have no copy."""
+    databases = [_shown(path) for path in missed]
+
+    def unproven() -> Iterator[str]:
+        return (name for name in _moving(file) if not listing.is_accepted(name, task.may_change, name in databases))
+
+    return {
+        "moving": sum(1 for _ in _moving(file)),
+        "changed": list(islice(_moving(file), _MOST_CHANGED)),
+        "databases": databases[:_MOST_CHANGED],
+        "unproven": sum(1 for _ in unproven()),
+        "first_unproven": next(unproven(), ""),
+    }
+
+
+def _why_unproven(task: Task, point: Saved) -> str:
+    record = read_json_file(task.scratch(RECORD) / SUMMARY, KEPT)
+    first = record["first_unproven"]
+    names = repr(first) + (f" and {point.unproven - 1} more" if point.unproven > 1 else "")
+    locked = ", and SQLite gave no sound copy of it" if first in record["databases"] else ""
+    return (
+        f"{names} kept changing during the save{locked}. The new restore point may be inconsistent, so nothing "
+        "expires. Let the program write a dump to the volume, and name the files that may be inconsistent in "
+        "may_change for its claim in slipway_backups.claims"
+    )
 
 
 def _moving(file: Path) -> Iterator[str]:
-    paths = (entry.path for entry in listing.read(file) if entry.hash == listing.MOVING and not entry.folder)
-    return (os.fsencode(path).decode(errors="backslashreplace") for path in paths)
+    return (_shown(entry.path) for entry in listing.read(file) if entry.hash == listing.MOVING and not entry.folder)
+
+
+def _shown(path: str) -> str:
+    return os.fsencode(path).decode(errors="backslashreplace")
 
 
 def _source(task: Task) -> tuple[Path, listing.Summary | None, bool]:
@@ -123,7 +165,7 @@ def _known(task: Task, last: Saved | None) -> Path | None:
     """Return the listing of the last point. If it is damaged, all files are read again."""
     if last:
         with suppress(CommandFailed):
-            repository.restore(last.record, RECORD, task.scratch("last"))
+            repository.restore(last.record, RECORD, task.scratch("last"), f"--include=/{FILES}")
             return task.scratch("last") / FILES
     return None
 
@@ -146,6 +188,7 @@ def restore(task: Task, progress: Progress) -> dict[str, Any]:
     record, target = task.scratch(RECORD), task.scratch(DATA) if task.method in ("dump", "mysql") else task.volume
     repository.restore(point.record, RECORD, record)
     repository.restore(point.data, DATA, target)
+    sqlite.place(record / sqlite.FOLDER, target)
     progress("comparing the files with the hashes from their source")
     items = listing.summary(listing.comparable(listing.read(record / FILES), listing.hashed(target)))
     damage = _differences(items, listing.summary(listing.read(record / FILES)), "files")
@@ -154,7 +197,7 @@ def restore(task: Task, progress: Progress) -> dict[str, Any]:
     if task.method == "mysql":
         progress("loading the dump")
         mysql.load(task.server, target / mysql.FILE)
-        items = mysql.dump(task.server, target / mysql.FILE)
+        items = mysql.dump_again(task.server, target / mysql.FILE)
         damage = _differences(items, {name: tuple(item) for name, item in read_json_file(record / SUMMARY, KEPT)["items"].items()}, "rows")
     return {"items": items, "damage": damage}
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import ast
 import random
 import shutil
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -95,6 +96,15 @@ def test_retention_never_removes_the_last_good_copy() -> None:
         assert {each for each in recent if each.name} <= set(left)
         assert len([each for each in left[:-3] if left[-2].at - each.at >= keep]) <= 2
         assert points.expired(snapshots(left), keep) == []
+
+
+def test_unproven_points_take_the_place_of_no_proven_one() -> None:
+    for seed in range(100):
+        chance = random.Random(seed)
+        share, keep = chance.random(), timedelta(days=chance.choice([1, 7, 35]))
+        saved = [replace(each, moving=1, unproven=int(chance.random() < share)) for each in history(chance)]
+        gone = points.expired(snapshots(saved), keep)
+        assert not {each.record for each in points.kept([each for each in saved if not each.unproven], keep)} & set(gone)
 
 
 def test_data_without_any_point_stays() -> None:

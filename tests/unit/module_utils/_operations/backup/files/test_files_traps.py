@@ -10,9 +10,12 @@ import os
 import shutil
 import signal
 import socket
+import sqlite3
 import subprocess
+import sys
+import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -22,7 +25,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import mysql, points, repository, steps
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import carry, mysql, points, repository, sqlite, steps
 from support import aws, images_unpacked
 from support.roles import variable
 from support.rows import few
@@ -36,7 +39,7 @@ START = datetime(2026, 1, 1, tzinfo=UTC)
 def programs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """A folder with the images, their programs on the PATH, and an empty repository."""
     root = tmp_path_factory.mktemp("images")
-    wanted = {"backup": ("restic", "mariadb", "mariadb-dump"), "mysql": ("mariadbd", "my_print_defaults"), "redis": ("redis-server", "redis-cli")}
+    wanted = {"backup": ("restic", "mariadb", "mariadb-dump", "python3.13"), "mysql": ("mariadbd", "my_print_defaults"), "redis": ("redis-server", "redis-cli")}
     (root / "bin").mkdir()
     for role, names in wanted.items():
         image = variable(role, f"__{role}_images[0]", role_path=str(images_unpacked.ROLES / role))
@@ -124,7 +127,7 @@ def test_files_return_with_their_attributes_while_a_writer_goes_on(pods: Pods, m
             return made
 
         monkeypatch.setattr(repository, "save", save)
-        copy, found = pods.restored(pods.run("save", name="busy"))
+        copy, found = pods.restored(pods.run("save", name="busy", may_change=["uploads/*"]))
     assert found["damage"] == []
     assert sorted(each.name for each in copy.iterdir()) == ["link", "mapped", "object", "uploads"]
     assert (copy / "mapped").read_text() == "2"
@@ -132,6 +135,116 @@ def test_files_return_with_their_attributes_while_a_writer_goes_on(pods: Pods, m
     assert os.getxattr(copy / "object", "user.etag") == b"1"
     record = json.loads(restic("dump", "--tag=record", "latest", "/record/summary.json"))
     assert (record["changed"], points.among(repository.snapshots())[-1].moving) == (["uploads/log"], 1)
+
+
+def test_a_point_with_changing_files_fails_its_job_and_expires_nothing(pods: Pods, monkeypatch: pytest.MonkeyPatch) -> None:
+    pods.run("save", name="good")
+    before, real = pods.snapshots(), repository.save
+
+    def save(*words: Any) -> str:
+        with (pods.data / "store.bin").open("a") as file:
+            file.write("more")
+        return real(*words)
+
+    monkeypatch.setattr(repository, "save", save)
+    monkeypatch.setattr(points, "kept", lambda saved, _: saved[-1:])
+    with pytest.raises(CommandFailed, match=r"'store\.bin' kept changing.*may_change"):
+        pods.run("save", day=100, may_change=["logs/*"])
+    assert before < pods.snapshots()
+    assert [point.unproven for point in points.among(repository.snapshots())] == [0, 1]
+
+
+BANK = """
+import random, sqlite3, sys, time
+file, mode, manner = sys.argv[1:]
+def connect():
+    database = sqlite3.connect(file, timeout=60)
+    database.create_collation("own", lambda one, other: (one > other) - (one < other))
+    database.executescript(f"PRAGMA journal_mode = {mode}; PRAGMA synchronous = OFF; PRAGMA wal_autocheckpoint = 20")
+    return database
+database, chance = connect(), random.Random(1)
+database.execute("CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance, note)")
+database.executemany("INSERT INTO accounts VALUES (?, 100, randomblob(400))", zip(range(20000)))
+database.execute("CREATE INDEX by_balance ON accounts (balance)")
+if manner == "collates":
+    database.execute("CREATE TABLE names (name TEXT PRIMARY KEY COLLATE own)")
+if manner == "locks":
+    database.execute("PRAGMA locking_mode = EXCLUSIVE")
+database.commit()
+print(flush=True)
+while True:
+    with database:
+        for amount in (-5, 5):
+            database.execute("UPDATE accounts SET balance = balance + ? WHERE id = ?", (amount, chance.randrange(20000)))
+    if manner == "reconnects":
+        database.close()
+    time.sleep(0.002)
+    database = connect() if manner == "reconnects" else database
+"""
+
+
+@contextmanager
+def bank(file: Path, mode: str, manner: str = "") -> Iterator[None]:
+    """Move money between accounts. SQLite's locks work only between processes."""
+    with subprocess.Popen([sys.executable, "-c", BANK, file, mode, manner], stdout=subprocess.PIPE) as writer:
+        try:
+            assert writer.stdout
+            writer.stdout.readline()
+            yield
+            assert writer.poll() is None, "the backup has disturbed the writer"
+        finally:
+            writer.kill()
+
+
+def assert_sound(file: Path) -> None:
+    assert [each.name for each in file.parent.iterdir() if each.name.startswith(file.name)] == [file.name]
+    with closing(sqlite3.connect(file)) as database:
+        database.create_collation("own", lambda one, other: (one > other) - (one < other))
+        assert database.execute("PRAGMA integrity_check").fetchall() == [("ok",)]
+        assert database.execute("SELECT sum(balance) FROM accounts NOT INDEXED").fetchall() == [(2_000_000,)]
+
+
+@pytest.mark.parametrize(
+    ("mode", "manner", "name"),
+    [("DELETE", "", "shop.db"), ("WAL", "collates", "uploads/[a]*?#%41 \\é"), ("WAL", "reconnects", "db"), ("PERSIST", "", "db")],
+)
+def test_a_busy_sqlite_database_returns_sound(pods: Pods, mode: str, manner: str, name: str) -> None:
+    with bank(pods.data / name, mode, manner):
+        (pods.data / name).chmod(0o640)
+        saved = [pods.run("save", may_change=["*"]) for _ in range(2)]
+    for each in saved:
+        copy, found = pods.restored(each)
+        assert (found["damage"], (copy / name).stat().st_mode & 0o777) == ([], 0o640)
+        assert_sound(copy / name)
+    assert [point.moving for point in points.among(repository.snapshots())] == [0, 0]
+    listed = restic("ls", "--json", points.among(repository.snapshots())[-1].data).splitlines()
+    assert Path(name).name not in [json.loads(line).get("name") for line in listed], "restic alone restores no torn file"
+
+
+def test_no_wildcard_accepts_a_database_without_a_copy(pods: Pods, monkeypatch: pytest.MonkeyPatch) -> None:
+    real = shutil.copyfile
+    monkeypatch.setattr(sqlite, "_BUSY_SECONDS", 0.01)
+    monkeypatch.setattr(shutil, "copyfile", lambda *files, **options: (real(*files, **options), time.sleep(0.2)))
+    with bank(pods.data / "shop.db", "DELETE", "locks"):
+        with pytest.raises(CommandFailed, match=r"'shop\.db' kept changing.*SQLite gave no sound copy"):
+            pods.run("save", may_change=["*"])
+        pods.run("save", may_change=["shop.db"])
+
+
+def test_a_clone_carries_a_busy_database_with_the_python_of_the_image(pods: Pods, programs: Path) -> None:
+    def argv(step: str, root: Path) -> list[str]:
+        (root / "scratch").mkdir(parents=True)
+        (root / "data").mkdir(exist_ok=True)
+        task = json.dumps({"step": "hold", "method": "files", "root": str(root)})
+        path = Path(carry.__file__.partition("/ansible_collections/")[0])
+        variables = [f"TASK={task}", f"PYTHONHOME={programs}/backup/usr", f"PYTHONPATH={path}"]
+        return ["env", *variables, "python3.13", "-B", "-m", carry.__name__, step]
+
+    with bank(pods.data / "shop.db", "WAL"):
+        stream = subprocess.run(argv("send", pods.root), stdout=subprocess.PIPE, check=True).stdout
+    subprocess.run(argv("receive", pods.root / "clone"), input=stream, check=True)
+    assert sorted(each.name for each in (pods.root / "clone/data").iterdir()) == ["shop.db", "uploads"]
+    assert_sound(pods.root / "clone/data/shop.db")
 
 
 def test_a_snapshot_that_lacks_a_file_is_damage(pods: Pods, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -312,6 +425,48 @@ def test_a_failed_or_cut_dump_is_no_point(pods: Pods, programs: Path, monkeypatc
         _, found = pods.restored(saved, method="mysql", server=beside)
         assert (found["damage"], sql(QUESTION)) == ([], answer)
         assert {name: count for name, (count, _) in found["items"].items() if count} == {"orders": 12000, "big `one": 1, "prices": 2}
+
+
+MEASURES = r"""
+SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO';
+CREATE TABLE `mea``sures` (
+  id INT AUTO_INCREMENT KEY, `a value` FLOAT, fixed FLOAT(9, 3), wide DOUBLE, flags BIT(64), raw VARBINARY(300), place POINT,
+  words TEXT CHARSET latin1, day DATE NOT NULL DEFAULT 0, moment TIMESTAMP(6) NULL, choice ENUM('2', '1'), own UUID, doc JSON
+);
+INSERT INTO `mea``sures` SELECT seq, (RAND(seq) - 0.5) * POW(10, CAST(seq % 70 AS SIGNED) - 35), RAND(seq) * 99999, RAND(seq), CRC32(seq) << 32,
+  UNHEX(SHA2(seq, 512)), POINT(seq, RAND(seq)), ELT(seq % 5, 'NULL', '', 'é\\0\0\'\r\n\t\Z', 'end'), 0, NOW(6), '1', UUID(), '{"a": "\\n"}'
+  FROM seq_0_to_2000;
+INSERT INTO `mea``sures` (id, `a value`, raw) VALUES (3000, 16777215, ''), (3001, 3.4028234e38, NULL), (3002, NULL, 'NULL');
+CREATE TABLE rates (rate FLOAT, since TIMESTAMP(6) AS ROW START, till TIMESTAMP(6) AS ROW END, PERIOD FOR SYSTEM_TIME (since, till))
+  WITH SYSTEM VERSIONING;
+INSERT INTO rates (rate) VALUES (1.2345678);
+UPDATE rates SET rate = 2;
+CREATE TABLE none (id INT);
+CREATE TRIGGER doubling BEFORE INSERT ON `mea``sures` FOR EACH ROW SET NEW.wide = NEW.wide * 2;
+CREATE VIEW few AS SELECT id FROM `mea``sures`;
+CREATE DEFINER = shop_db FUNCTION one() RETURNS INT DETERMINISTIC RETURN 1;
+DO NEXTVAL(a_number);
+"""
+EXACT = """
+CHECKSUM TABLE `mea``sures`, rates; SELECT COUNT(*), one() FROM few; SELECT trigger_name FROM information_schema.triggers;
+SELECT next_not_cached_value FROM a_number;
+"""
+
+
+def test_each_float_returns_with_all_its_digits(pods: Pods, programs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(pods.root)
+    with mariadb(programs, pods.root / "server") as (server, sql):
+        sql(TABLES + MEASURES)
+        saved, answer = pods.run("save", method="mysql", server=server), sql(EXACT + QUESTION)
+        with monkeypatch.context() as patch:
+            patch.setattr(mysql.mysql_rows, "has_floats", lambda _: False)
+            rounded = pods.run("save", method="mysql", server=server)
+        beside = {"database": "shop_db", "socket": "server/s"}
+        assert pods.restored(rounded, method="mysql", server=beside)[1]["damage"] == [], "a dump of mariadb-dump alone"
+        assert sql(EXACT + QUESTION) != answer
+        _, found = pods.restored(saved, method="mysql", server=beside)
+        assert (found["damage"], sql(EXACT + QUESTION)) == ([], answer)
+        assert (found["items"]["mea`sures"][0], found["items"]["rates"][0]) == (2004, 2)
 
 
 @contextmanager
