@@ -1,6 +1,6 @@
 ---
 # ansible-playbook teardown.yml -i prod [--check] [-e confirm=prod] [-e slipway_purge=true] [-e save=false]
-# With slipway_backups, it first saves the data, and removes nothing if that fails. save=false leaves that out.
+# With backups, it first saves the data, and removes nothing if that fails. save=false leaves that out.
 # Removes the environment. On AWS, it first asks for the environment's name (or takes it from confirm) and keeps backups of the data (docs/environments/aws.md).
 # Locally, it keeps the registry's data and the CA, so that the next `make local` is quick and browsers still trust it. slipway_purge=true removes them, too.
 # local takes local-stage and local-prod with it. Each of these can also go alone.

@@ -11,7 +11,7 @@
     __zones: "{{ __backups.standby.zones | default(eks_zones | map('replace', aws_region, __region), true) if __moved else eks_zones }}"
     __ecr: "{{ aws_account_id }}.dkr.ecr.{{ __region }}.amazonaws.com"
     __operator: "{{ secrets_operator_image | default('ghcr.io/external-secrets/external-secrets') }}"
-    __backups: "{{ {'store': {}, 'standby': {}} | combine(slipway_backups | default({}, true)) }}"
+    __backups: "{{ {'store': {}, 'standby': {}} | combine(slipway_backups if slipway_backups | default(none) is mapping else {}) }}"
     __world: "{{ lookup('ansible.builtin.file', rehearsal_around ~ '/world/state.json') | from_json }}"
   tasks:
     - name: Check that the environment is on AWS

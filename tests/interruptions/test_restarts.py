@@ -103,7 +103,7 @@ PARTS = {
 
 @pytest.fixture(scope="module")
 def without_backups(world: World) -> Iterator[None]:
-    world.succeed("site.yml", slipway_backups={})
+    world.succeed("site.yml", slipway_backups=False)
     yield
     world.succeed("site.yml")
 

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 from support.installed import free_ports
+from support import default_backups
 from support.shell import GIT, with_own_home
 from support.tree import CHECKOUT
 
@@ -41,6 +42,8 @@ def create() -> None:
     if (FIRST / ".slipway/local/kubeconfig").exists():
         pytest.fail(f'the cluster of an earlier run stands in {FIRST}; go on with make path-test ARGS=--resume, or remove it with ARGS="-k removal"')
     shutil.rmtree(PLACE, ignore_errors=True)
+    for checkout in (FIRST, SECOND):
+        default_backups.remove(checkout)
     PLACE.mkdir(mode=0o700)
     for folder in (OUTPUT, PLACE / "home"):
         folder.mkdir()

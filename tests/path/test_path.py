@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support import default_backups
 from path import place
 from path.page import Step
 from path.place import FIRST, PLACE, SECOND
@@ -246,3 +247,4 @@ def test_removal(step: Step) -> None:
     assert [line for line in Path("/proc/mounts").read_text().splitlines() if str(PLACE) in line] == []
     for checkout in (FIRST, SECOND):  # the output stays
         shutil.rmtree(checkout)
+        default_backups.remove(checkout)

@@ -18,6 +18,7 @@ from pathlib import Path
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import HttpEndpoint
 from support.installed import built_file
+from support import default_backups
 from support.shell import Shell, with_own_home
 
 HERE = Path(__file__).parent
@@ -65,6 +66,7 @@ class Project:
         """Write the project. ``source``: the service's folder. ``settings``: of its item in the inventory."""
         assert not self.exists(), f'the cluster of an earlier run stands in {self.folder}; remove it with "-k removal"'
         shutil.rmtree(self.place, ignore_errors=True)
+        default_backups.remove(self.folder)
         self.place.mkdir(mode=0o700)
         for folder in ("output", "home"):
             (self.place / folder).mkdir()
@@ -119,3 +121,4 @@ class Project:
         if self.exists():
             self.types("./slipway local teardown --no-save --purge")
         shutil.rmtree(self.folder, ignore_errors=True)
+        default_backups.remove(self.folder)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import ensure, store
 from cryptography.hazmat.primitives import serialization
@@ -66,6 +67,7 @@ def _bind(api: kube_api.KubeApi, _path: str, live: dict[str, Any]) -> None:
 
 @contextmanager
 def site(project: Path) -> Iterator[Site]:
-    with kube_api.running() as api:
+    with kube_api.running() as api, pytest.MonkeyPatch.context() as patch:
+        patch.setenv("XDG_DATA_HOME", str(project / "data"))
         api.on_write = _bind
         yield Site(project, api)

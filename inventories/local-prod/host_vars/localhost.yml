@@ -6,10 +6,6 @@ slipway_guest_of: local
 slipway_namespace: hello-local-prod
 slipway_domain: prod.localhost
 
-# Saves to .slipway-backups/local-prod.
-slipway_backups:
-  keep: 7d
-
 observability_profile: minimal
 
 slipway_sleep:

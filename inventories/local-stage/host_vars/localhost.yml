@@ -6,7 +6,7 @@ slipway_guest_of: local
 slipway_namespace: hello-local-stage
 slipway_domain: stage.localhost
 
-slipway_backups: {}
+slipway_backups: false
 observability_profile: "off" # spares a small machine; a canary needs minimal
 
 # The gateway of local passes the domain on to a gateway of this environment.

@@ -20,10 +20,6 @@ slipway_services:
 # Names of secrets, never values: a value is generated once and stays in the environment.
 slipway_secrets: []
 
-# Saves to .slipway-backups/local, with a generated key beside it. `./slipway local teardown` leaves both.
-slipway_backups:
-  keep: 7d
-
 # The cluster admits only released images in the namespace of the services (docs/deliver/supply-chain.md).
 slipway_admission:
   enabled: true

@@ -13,6 +13,7 @@ slipway_services:
     replicas: 1
 
 slipway_secrets: []
+slipway_backups: false
 slipway_images_lock: "{{ promotion_rehearsal }}/images.lock.yml"
 
 cluster_provider: existing

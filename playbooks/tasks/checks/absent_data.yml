@@ -10,5 +10,5 @@
     begins: "{{ __start_begins | default(false) }}"
   register: __slipway_start
   when:
-    - slipway_backups is defined or postgres_provider == 'rds'
+    - slipway.backups | length > 0 or postgres_provider == 'rds'
     - slipway.opening.has_data

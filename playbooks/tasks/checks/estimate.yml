@@ -18,7 +18,7 @@
     show: "{{ __slipway_estimate_shown | default(true) }}"
   register: __slipway_estimate
   vars:
-    __slipway_estimated_store: "{{ slipway_backups.store | default({}, true) }}"
+    __slipway_estimated_store: "{{ slipway.backups.settings.store | default({}, true) }}"
     __slipway_estimated_pods:
       gateway: "{{ ingress_replicas | default(2) if ingress_provider == 'local' else 0 }}"
       observability: "{{ slipway.observed | int }}"

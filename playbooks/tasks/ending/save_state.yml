@@ -9,4 +9,4 @@
     required: "{{ slipway.run.must_save }}"
   when:
     - not slipway_reads | default(false)
-    - slipway_backups is defined and slipway.backups | length > 0 and 'backup' not in ansible_skip_tags
+    - slipway.backups | length > 0 and 'backup' not in ansible_skip_tags

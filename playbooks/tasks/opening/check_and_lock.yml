@@ -41,6 +41,11 @@
 - name: Read the services
   ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/score.yml"
 
+- name: Refuse data without backups
+  ansible.builtin.fail:
+    msg: "{{ slipway.opening.unsaved }}"
+  when: slipway.opening.unsaved | length > 0
+
 - name: Stop if a host name leads to another environment
   ansible.builtin.fail:
     msg: "{{ slipway.guests.unreachable }}"

@@ -2,7 +2,7 @@
 - name: Save the data, secrets and records
   when: __teardown_saves or postgres_provider == 'rds'
   vars:
-    __teardown_saves: "{{ slipway_backups is defined and save | default(true) | bool }}"
+    __teardown_saves: "{{ slipway.backups | length > 0 and save | default(true) | bool }}"
   block:
     - name: Read the results of the roles
       ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/read_results.yml"

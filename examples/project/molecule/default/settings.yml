@@ -10,4 +10,4 @@ kind_api_port: 16448
 
 # Remove these two to test monitoring and backups, too. That takes some minutes longer.
 observability_profile: "off"
-slipway_backups: {}
+slipway_backups: false

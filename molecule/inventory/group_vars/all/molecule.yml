@@ -25,6 +25,9 @@ ingress_http_port: 8180
 ingress_https_port: 8543
 kind_api_port: 17443
 
+# In the checkout, so that a killed run leaves nothing in the user's data folder.
+slipway_backups: {keep: 7d, store: {path: ".slipway-backups/{{ slipway_environment }}"}}
+
 # The simulated AWS. Its EKS is the cluster of the scenarios. Its folder is outside of the environment's, since it also changes in check mode.
 aws_account_id: "123456789012"
 molecule_world: "{{ slipway_project_dir }}/.slipway/molecule-world"

@@ -27,6 +27,7 @@ _MORE: Mapping[str, Schema] = {
     r"ingress_trace_ratio": {"minimum": 0, "maximum": 1, "x-expected": "a share from 0 to 1"},
     r".*[._](timeout|seconds|days|wait|patience|replicas|min_zones)": {"minimum": 0, "maximum": _MOST, "x-expected": f"a number from 0 to {_MOST}"},
     r"\w+_storage": _AMOUNT,
+    r"slipway_backups": {"type": ["object", "boolean"]},
     r"slipway_sleep\.awake\.(from|to)": {"type": ["string", "integer"]},  # YAML reads 19:00 as a number
     r"slipway_services\.resources": RESOURCES_HERE,
     **{rf"slipway_services\.{key}": schema for key, schema in OVERRIDES.items()},

@@ -11,6 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
 
 _WITHOUT_DATA = {"registry", "image", "kind", "eks", "ingress", "observability"}
 
@@ -67,11 +68,13 @@ def _records(environment: Environment, run: Run) -> dict[str, bool]:
     }
 
 
-def _data(environment: Environment, run: Run) -> dict[str, bool]:
+def _data(environment: Environment, run: Run) -> dict[str, Any]:
     """A rollback must never wait for a choice about data, nor for a store that is away."""
     given, saves = run.switches, bool(environment.settings.slipway_backups)
     creates = run.stage in ("provision", "deploy") or given.deploys
+    adds_data = (creates or run.promotes) and not (run.rolls_back or given.offline or run.stage == "rebuild")
     return {
+        "unsaved": backups.unsaved(environment) if adds_data else "",
         "absent_data": creates or (run.promotes and saves and not (given.provision or given.rollback)),
         "has_data": not given.offline and (run.promotes or bool(set(run.roles) - _WITHOUT_DATA)),
         "all_data": run.stage != "deploy" and {"backup", "postgres"} <= set(run.roles),

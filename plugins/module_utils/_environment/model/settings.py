@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.waivers imp
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
 
 Value = Callable[[str], Any]
 """The value of a variable of the inventory by its name; None if it has none."""
@@ -125,6 +126,8 @@ class Settings:
     """The settings that only one feature reads, by variable."""
     server_providers: Mapping[str, str] = field(default_factory=dict)
     """The providers of types in ``SERVERS``, by variable. An inventory need not name them."""
+    backups_off: bool = False
+    """Whether ``slipway_backups`` is false."""
     unset: frozenset[str] = frozenset()
     """Variables without a value. An empty list or mapping is a value."""
     empty: frozenset[str] = frozenset()
@@ -138,6 +141,9 @@ class Settings:
         unset, mistyped = set(), []
         for name, default in DEFAULTS.items():
             given = value(name)
+            if name == "slipway_backups":
+                known["backups_off"] = backups.is_off(given)
+                given = backups.effective(given, value("cluster_provider"))
             if given is None or given == "":
                 unset.add(name)
             elif name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):
@@ -285,7 +291,7 @@ class Settings:
         return str(self.ingress_aws.get("zone") or "").removesuffix(".")
 
 
-_NO_VARIABLES = ("own", "server_providers", "unset", "empty", "mistyped")
+_NO_VARIABLES = ("own", "server_providers", "backups_off", "unset", "empty", "mistyped")
 _VARIABLES = [each.name for each in fields(Settings) if each.name not in _NO_VARIABLES]
 DEFAULTS = {name: getattr(Settings(), name) for name in _VARIABLES} | _OF_FEATURES
 """The default of every setting, by variable."""

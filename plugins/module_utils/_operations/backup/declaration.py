@@ -4,9 +4,53 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, Variables
+
+_OF_EMBEDDED = {"keep": "7d"}
+_WITH_DATA = ("postgres", "mysql", "s3")
+
+
+def is_off(given: object) -> bool:
+    """Tell whether a value of ``slipway_backups`` is false, also as the text of a command line."""
+    return str(given).lower() in ("false", "no", "off")
+
+
+def effective(given: object, cluster_provider: object) -> object:
+    """Return the value of ``slipway_backups`` that applies. The embedded cluster needs no settings to save."""
+    if is_off(given):
+        return {}
+    if given is None or given == "" or str(given).lower() in ("true", "yes", "on"):
+        return dict(_OF_EMBEDDED) if cluster_provider == "kind" else None
+    return given
+
+
+def unsaved(environment: EnvironmentLike) -> str:
+    """Return the refusal of an environment whose services have data that nobody saves or gives up; else nothing."""
+    settings = environment.settings
+    if settings.slipway_backups or settings.backups_off or settings.cluster_provider == "kind":
+        return ""
+    if not (names := sorted(set(_data_of(environment.score)))):
+        return ""
+    return (
+        f"{environment.name} has data ({', '.join(names)}), and no backups: write a store in slipway_backups "
+        "(docs/operate/backups.md). If the data may be lost, or you save it in another way, write "
+        "`slipway_backups: false`"
+    )
+
+
+def _data_of(score: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the resources that Slipway creates and would save."""
+    for kind, items in (score.get("resources") or {}).items():
+        for item in items:
+            if kind in _WITH_DATA or (kind, item.get("class")) == ("redis", "persistent"):
+                yield f"{item['service']}.{item['resource']}"
+    for name, service in (score.get("services") or {}).items():
+        for key, item in (service.get("resources") or {}).items():
+            if item["type"] == "volume" and item.get("class") != "ephemeral":
+                yield f"{name}.{key}"
 
 
 def saves_files(environment: EnvironmentLike) -> bool:
@@ -20,7 +64,10 @@ def saves_files(environment: EnvironmentLike) -> bool:
 
 _VARIABLES: Variables = {
     "slipway_backups": (
-        "Storage, recipients, retention, RPO and RTO of the backups. Without it, nothing is saved.",
+        (
+            "Storage, recipients, retention, RPO and RTO of the backups, or V(false) for none. Without it, the embedded"
+            " cluster keeps seven days in a folder, and any other environment refuses services with data."
+        ),
         {"like": "_operations.backup.settings.VARIABLE"},
     ),
     "slipway_clone": (

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import os
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -18,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.periods imp
 
 NAME = "slipway_backups"
 FOLDER = ".slipway-backups"
-"""Holds the default store of each environment, in the project."""
+"""In the project, has a link to the default store of each environment, or that store itself."""
 
 
 def _texts(*names: str) -> dict[str, Any]:
@@ -76,10 +78,14 @@ _FORMS = {
 
 @dataclass(frozen=True)
 class Folder:
-    """A store on this machine. ``path`` is absolute. ``relative``: the path of the settings, if it begins in the project."""
+    """A store on this machine. ``path`` is absolute. ``relative``: the path of the settings, if it begins in the project.
+
+    ``link``: the place in the project that is to lead to a default store, so that the project finds it after a move.
+    """
 
     path: Path
     relative: str = field(default="", compare=False)
+    link: Path | None = field(default=None, compare=False)
 
     @property
     def location(self) -> str:
@@ -284,11 +290,30 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
             raise InvalidInput(f"{where}.{other[0]} belongs to a bucket: add bucket, or remove {other[0]}")
         if "://" in given["path"]:
             raise InvalidInput(f"{where}.path is an address: write a folder of this machine, or use bucket and endpoint")
-        text = given["path"] or f"{FOLDER}/{environment}"
+        if not (text := given["path"]):
+            return _default_store(environment, project_dir)
         return Folder(_path(text, project_dir, f"{where}.path").resolve(), "" if text.startswith(("/", "~")) else str(Path(text)))
     if given["path"]:
         raise InvalidInput(f"{where} has both path and bucket: remove one. For a folder in the bucket, write prefix")
     return _bucket(given, project_dir, where)
+
+
+def default_folder(project_dir: Path) -> Path:
+    """Return the folder for a project's default stores. It is outside the project, where `git clean` can't reach."""
+    data = Path(os.environ.get("XDG_DATA_HOME") or "")
+    project = project_dir.resolve()
+    name = f"{project.name[:64]}-{hashlib.sha256(os.fsencode(project)).hexdigest()[:12]}"
+    return (data if data.is_absolute() else Path.home() / ".local/share") / "slipway-backups" / name
+
+
+def _default_store(environment: str, project_dir: Path) -> Folder:
+    """A store, key or link in the project comes first, and so does a disk or volume that is mounted there."""
+    relative = f"{FOLDER}/{environment}"
+    inside = project_dir / relative
+    is_taken = os.path.lexists(inside) or os.path.lexists(f"{inside}.key")
+    if is_taken or os.path.islink(inside.parent) or os.path.ismount(inside.parent):  # noqa: PTH114 - never raises
+        return Folder(inside.resolve(), relative)
+    return Folder((default_folder(project_dir) / environment).resolve(), relative, inside)
 
 
 def _bucket(given: Mapping[str, str], project_dir: Path, where: str) -> Bucket:

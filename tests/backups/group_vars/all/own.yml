@@ -16,5 +16,6 @@ kind_api_port: 18543
 # keeper writes its notes all the time.
 slipway_backups:
   keep: 7d
+  store: {path: .slipway-backups/backups} # so that a killed run leaves nothing in the user's data folder
   claims:
     - {namespace: hello, claim: keeper-data, may_change: ["note-*"]}

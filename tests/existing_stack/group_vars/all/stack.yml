@@ -9,7 +9,7 @@ slipway_services:
     replicas: 1
     variables: {VERSION: "{{ suspect.version | default('first') }}", FAILS: "{{ suspect.fails | default('0') }}"}
     rollout: {load: 20, weights: [25], seconds: 15, requests: 100}
-slipway_backups: {}
+slipway_backups: false
 
 # stack.yml installs these servers, and the tests write the files.
 observability_provider: existing

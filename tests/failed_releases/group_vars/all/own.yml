@@ -10,4 +10,4 @@ ingress_http_port: 8980
 ingress_https_port: 9343
 kind_api_port: 18343
 
-slipway_backups: {} # tests/backups has them
+slipway_backups: false # tests/backups has them

@@ -2,7 +2,7 @@
 # Overrides settings of the local environment (local.yml links to them), so that both environments can run on one machine.
 # Each file of tests switches its own option on, and off again.
 slipway_environment: neighbours
-slipway_backups: {}
+slipway_backups: false
 
 registry_port: 6401
 registry_pull_port: 6402

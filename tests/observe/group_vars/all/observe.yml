@@ -17,6 +17,9 @@ registry_pull_port: 5402
 ingress_http_port: 8480
 ingress_https_port: 8843
 kind_api_port: 17843
+
+# In the checkout, so that a killed run leaves nothing in the user's data folder.
+slipway_backups: {keep: 7d, store: {path: ".slipway-backups/{{ slipway_environment }}"}}
 # A second worker would only take processor time from the alerts, which must be punctual.
 kind_nodes:
   - {role: control-plane}

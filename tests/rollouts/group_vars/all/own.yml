@@ -16,4 +16,4 @@ ingress_http_port: 8680
 ingress_https_port: 9043
 kind_api_port: 18043
 
-slipway_backups: {} # their work would disturb the measured answers
+slipway_backups: false # their work would disturb the measured answers

@@ -229,8 +229,12 @@ def _check_bucket(given: Given, where: Bucket) -> None:
 def _make_folder(where: Folder | Bucket) -> None:
     if isinstance(where, Folder):
         with object_storage.InFolder(where).told("written"):
-            for each in (where.path.parent, where.path) if where.path.parent.name == FOLDER else (where.path,):
+            is_default = where.link or where.path.parent.name == FOLDER
+            for each in (where.path.parent, where.path) if is_default else (where.path,):
                 files.make_state_folder(each)
+            if where.link:
+                files.make_state_folder(where.link.parent)
+                where.link.symlink_to(where.path)
 
 
 def _keep_from_git(key: Path, project_dir: Path) -> None:

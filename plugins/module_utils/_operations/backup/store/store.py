@@ -182,7 +182,7 @@ def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
     memory, own = remembered(given), given.settings.store
     if not isinstance(own, Folder) or not own.relative or not Path(memory.location).is_absolute():
         return given, memory
-    theirs = replace(own, path=Path(memory.location).resolve())
+    theirs = replace(own, path=Path(memory.location).resolve(), link=None)
     if theirs == own or not memory.is_for(own):
         return given, memory
 

@@ -18,10 +18,13 @@ AWS = {"bucket": "shop-backups", "region": "eu-west-1"}
 OTHER = {"bucket": "shop-backups", "endpoint": "https://s3.example.com:9000", "credentials": "backup-store"}
 
 
-def test_the_default_is_a_folder_with_its_key_beside_it() -> None:
+def test_the_default_is_a_folder_with_its_key_beside_it(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_DATA_HOME", "/data")
     found = settings.read({"keep": "2w"}, "local", PROJECT)
     assert isinstance(found.store, settings.Folder)
-    assert (found.store.location, str(found.store.key_file)) == ("/project/.slipway-backups/local", "/project/.slipway-backups/local.key")
+    place = "/data/slipway-backups/project-ea0135bca5e3/local"
+    assert (found.store.location, str(found.store.key_file)) == (place, f"{place}.key")
+    assert settings.read({}, "local", Path("/other/project")).store != found.store
     assert (found.keep, found.objectives.rpo) == (timedelta(days=14), timedelta(minutes=1))
 
 

@@ -35,7 +35,7 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Site]:
 
 
 def root(site: Site) -> Path:
-    return site.project / ".slipway-backups/shop"
+    return Path(site.given().settings.store.location)
 
 
 def refused(site: Site, kind: type[SlipwayError], told: str, **more: Any) -> None:
@@ -161,6 +161,7 @@ def test_a_note_of_an_earlier_release_leads_to_the_store(site: Site) -> None:
 @pytest.mark.parametrize("left", ["nothing", "an empty folder", "a link"])
 def test_a_store_moves_with_its_project(site: Site, left: str) -> None:
     old, new = site.project / "old", site.project / "new"
+    (old / ".slipway-backups/shop").mkdir(parents=True)
     first = site.ensure(project_dir=str(old))
     old.rename(new)
     if left == "a link":
@@ -170,6 +171,25 @@ def test_a_store_moves_with_its_project(site: Site, left: str) -> None:
     moved = site.ensure(project_dir=str(new))
     assert (moved.location, moved.history) == (str(new / ".slipway-backups/shop"), first.history)
     assert moved.warnings == [f"this cluster has saved to {first.location} until now, and goes on in {moved.location}"]
+
+
+@pytest.mark.parametrize("event", ["cleaned", "moved", "cloned anew"])
+def test_the_default_store_outlives_the_ignored_files_of_its_project(site: Site, event: str) -> None:
+    project = site.project / "shop"
+    subprocess.run(["git", "init", "--quiet", project], check=True)
+    first = site.ensure(project_dir=str(project))
+    key = Path(f"{first.location}.key").read_bytes()
+    site.lose_cluster()
+    if event == "cleaned":
+        subprocess.run(["git", "clean", "--quiet", "-xdff"], cwd=project, check=True)
+    elif event == "moved":
+        project = project.rename(site.project / "elsewhere")
+    else:
+        shutil.rmtree(project)
+    found = site.opened(project_dir=str(project))
+    assert (found.location, [each.name for each in found.histories()]) == (first.location, [first.history])
+    assert Path(f"{first.location}.key").read_bytes() == key
+    assert site.ensure(project_dir=str(site.project / "another/shop")).location != first.location
 
 
 def test_the_wal_that_came_after_the_copy_of_a_store_follows_it(site: Site) -> None:
@@ -201,6 +221,7 @@ def test_a_store_that_was_deleted_with_another_checkout_is_not_replaced_in_silen
         site.lose_cluster()
     elif here == "an empty folder":
         root(site).mkdir(parents=True)
+    (other / ".slipway-backups/shop").mkdir(parents=True)
     site.ensure(project_dir=str(other))
     shutil.rmtree(other)
     refused(site, NotFound, "other/.slipway-backups/shop is empty, but this cluster has saved to it.* moved with a checkout")

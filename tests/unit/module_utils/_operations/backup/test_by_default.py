@@ -1,0 +1,49 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An environment saves its data, or says that it need not."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import opening
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, Switches
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+
+STORE = {"store": {"bucket": "shop", "region": "eu-west-1"}}
+
+
+def score(kind: str, class_: str | None = None) -> dict[str, Any]:
+    listed = {} if kind == "volume" else {kind: [{"service": "shop", "resource": "own", "class": class_}]}
+    return {"resources": listed, "services": {"shop": {"resources": {"own": {"type": kind, "class": class_}}}}}
+
+
+def refusal(cluster: str, given: object, found: dict[str, Any], run: Run) -> str:
+    settings = Settings.read({"cluster_provider": cluster, "slipway_backups": given}.get)
+    assert not settings.mistyped
+    return str(opening._data(Environment(settings, Results({}), found), run)["unsaved"])
+
+
+@pytest.mark.parametrize(("given", "saves"), [(None, True), ("", True), (True, True), (False, False), ("false", False)])
+def test_the_embedded_cluster_saves_unless_it_is_told_not_to(given: object, saves: bool) -> None:
+    assert bool(Settings.read({"cluster_provider": "kind", "slipway_backups": given}.get).slipway_backups) == saves
+
+
+@pytest.mark.parametrize("cluster", ["existing", "eks"])
+@pytest.mark.parametrize("run", [Run(stage="provision"), Run(stage="deploy", checks=True), Run(stage="promote")])
+def test_another_cluster_with_data_needs_a_store_or_false(cluster: str, run: Run) -> None:
+    for found in (*map(score, ("postgres", "mysql", "s3", "volume")), score("redis", "persistent")):
+        for given in (None, {}, True):
+            assert "shop.own" in refusal(cluster, given, found, run)
+        for given in (False, STORE):
+            assert not refusal(cluster, given, found, run)
+    for found in (score("redis"), score("amqp"), score("volume", "ephemeral")):
+        assert not refusal(cluster, None, found, run)
+
+
+def test_a_rollback_asks_for_no_backups() -> None:
+    for run in (Run(stage="rollback"), Run(stage="promote", switches=Switches(rollback=True)), Run(stage="dump")):
+        assert not refusal("existing", None, score("postgres"), run)
