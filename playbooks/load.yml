@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/load.yml -i prod -e file=old.dump [-e service=hello] [-e resource=db] [-e confirm=prod]
-# Replaces the data of a service's database with a dump. After an error or an interruption, the old data is whole.
+# Replaces the data of a service's database with a dump, and keeps the old data. After an error or an interruption, the old data is whole.
 - name: Load a dump
   hosts: all
   gather_facts: false
@@ -37,6 +37,15 @@
 
     - name: Replace the database with the dump
       slipway.platform.postgres_load:
+      register: __loaded
+
+    - name: Record the old data, so that it can return
+      slipway.platform.backup_copy:
+        site: "{{ lookup('slipway.platform.site') }}"
+        name: "{{ __loaded.kept }}"
+        database: "{{ __loaded.database }}"
+        step: record
+      when: not ansible_check_mode
 
     - name: Save the secrets and records
       ansible.builtin.import_tasks: tasks/ending/save_state.yml

@@ -32,7 +32,6 @@
         server_namespaces: "{{ slipway.server_namespaces }}"
         asleep: "{{ __slipway_returned.asleep | length > 0 }}"
         limited: "{{ __slipway_returned.limited }}"
-        clones: "{{ slipway_clone is defined }}"
       register: __status
 
     - name: Say that unused data is unknown

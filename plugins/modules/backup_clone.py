@@ -40,6 +40,12 @@ options:
         type: list
         elements: str
         default: []
+      unmasked:
+        description: Names of the parts that are copied as they are. Each other part needs a mask, or an entry in O(settings.leave).
+        type: list
+        elements: str
+        default: []
+        version_added: 0.2.0
 extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:

@@ -17,14 +17,20 @@ options:
     description: Name of the swap, which is also that of its old data.
     type: str
     default: ""
+  database:
+    description: Database whose old data a load has kept, for O(step=record).
+    type: str
+    default: ""
+    version_added: 0.2.0
   step:
     description:
       - V(list) names the old data that is kept, and the swaps that were interrupted.
       - V(swap) makes the copies the live data, and keeps the old data. It stops the services meanwhile if a kind of part needs that.
       - V(drop) deletes the copies of a swap that has not begun. V(delete) deletes the old data for good.
+      - V(record) notes the old data that M(slipway.platform.postgres_load) has kept.
     type: str
     default: list
-    choices: [list, swap, drop, delete]
+    choices: [list, swap, drop, delete, record]
 extends_documentation_fragment: [slipway.platform.site, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:

@@ -69,10 +69,6 @@ options:
     description: Why the caller may not read the state. Then only versions and waiting promotions are shown.
     type: str
     default: ""
-  clones:
-    description: Whether the environment clones data, and so may keep old copies although it has no backups.
-    type: bool
-    default: false
 extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:

@@ -11,9 +11,16 @@ version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
   - Loads a dump of the format plain, custom or tar, which may be gzipped, into a new database, as a role without other rights. Then the service's owner
-    gets all objects, and the new database takes the place of the old one, which is deleted. After an error in the dump, the old one is unchanged.
+    gets all objects, and the new database takes the place of the old one, which stays as a copy that no service can open.
+    After an error in the dump, the old one is unchanged.
   - Owners, privileges and other statements about the server that wrote the dump are left out.
   - The data streams through C(kubectl), which is downloaded if it is missing. Each call reports a change.
+options:
+  keep_old:
+    description: Whether the old database stays, as C(<database>.old<time>). Otherwise it is deleted.
+    type: bool
+    default: true
+    version_added: 0.2.0
 requirements:
   - boto3 >= 1.40, for RDS
 extends_documentation_fragment:
@@ -50,6 +57,12 @@ change:
   description: The change in words, for M(slipway.platform.consent).
   returned: success
   type: str
+kept:
+  description: Label of the copy with the old data, which follows the dot in its name. Empty if there is none.
+  returned: success
+  type: str
+  sample: old270109120000
+  version_added: 0.2.0
 left_out:
   description: Number of statements that were left out, by their subject.
   returned: success

@@ -65,6 +65,11 @@ extensions:
   returned: success
   type: list
   elements: str
+storage_class:
+  description: StorageClass that the existing server names. Empty if it names none.
+  returned: success
+  type: str
+  version_added: 0.2.0
 upgrade_from:
   description: The C(major) version and the C(image) of the server whose data must be copied first. Null unless an upgrade is due.
   returned: success

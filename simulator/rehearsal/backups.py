@@ -31,7 +31,7 @@ def variables(around: Path, region: str, account: str) -> dict[str, Any]:
     ours = {name: value for name, value in given.items() if name not in ("registry", "velero")}
     if standby := (given.get("standby") or {}).get("region"):
         region = standby
-        ours |= {"registry": {"host": f"{account}.dkr.ecr.{standby}.amazonaws.com/backups"}} if given.get("registry") else {}
+        ours |= {"registry": _registry(given.get("store") or {}, standby, account)} if given.get("registry") else {}
     ours["drill"] = {"skip_start": ["*"]}  # this cluster enforces no network policy, so a drill would refuse to start any service
     ours["recipients"] = [*(given.get("recipients") or ()), str(_public_key(around / KEY))]
     if owner := (given.get("store") or {}).get("account"):
@@ -39,6 +39,13 @@ def variables(around: Path, region: str, account: str) -> dict[str, Any]:
     if (given.get("store") or {}).get("endpoint"):
         ours["store"] = {"bucket": "slipway-rehearsal-backups", "region": region}
     return {"slipway_backups": ours}
+
+
+def _registry(store: dict[str, Any], region: str, account: str) -> dict[str, str]:
+    """Return a second registry in the account of the store, if the rehearsal has a profile for that."""
+    is_foreign = bool(store.get("account") and store.get("profile"))
+    owner = account_of_store(str(store["account"])) if is_foreign else account
+    return {"host": f"{owner}.dkr.ecr.{region}.amazonaws.com/backups"} | ({"profile": store["profile"]} if is_foreign else {})
 
 
 def _public_key(private: Path) -> Path:

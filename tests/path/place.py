@@ -15,8 +15,8 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from support.installed import free_ports
 from support import default_backups
+from support.installed import free_ports
 from support.shell import GIT, with_own_home
 from support.tree import CHECKOUT
 

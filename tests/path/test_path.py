@@ -24,11 +24,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support import default_backups
 from path import place
 from path.page import Step
 from path.place import FIRST, PLACE, SECOND
 from path.truth import PROD, STAGE, Environment, setting
+from support import default_backups
 from support.installed import PORTS
 from support.load import load
 

@@ -17,8 +17,8 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import HttpEndpoint
-from support.installed import built_file
 from support import default_backups
+from support.installed import built_file
 from support.shell import Shell, with_own_home
 
 HERE = Path(__file__).parent

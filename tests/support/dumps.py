@@ -47,8 +47,9 @@ class Shop:
     admin: InPod
     service: InPod
 
-    def load(self, content: bytes) -> list[str]:
+    def load(self, content: bytes, keep_as: str = "") -> list[str]:
         try:
-            return load(io.BytesIO(content), self.service.login.database, self.admin, self.machine.programs)[1]
+            return load(io.BytesIO(content), self.service.login.database, self.admin, self.machine.programs, keep_as)[1]
         finally:
-            assert self.admin("SELECT datname FROM pg_database WHERE datname ~ '[.]' UNION SELECT rolname FROM pg_roles WHERE rolname ~ '[.]';\n") == ""
+            left = self.admin("SELECT datname FROM pg_database WHERE datname ~ '[.]' UNION SELECT rolname FROM pg_roles WHERE rolname ~ '[.]';\n")
+            assert left == (f"{self.service.login.database}.{keep_as}\n" if keep_as else "")

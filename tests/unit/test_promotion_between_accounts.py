@@ -12,11 +12,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access, names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Registry as SecondRegistry
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import images
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import actions, kube_api
@@ -142,6 +145,29 @@ def test_who_is_no_approver_can_not_attach_an_approval(accounts: Accounts) -> No
     assert refused["failed"]
     assert "not authorized to perform: ecr:" in refused["msg"]
     assert "name your IAM role in registry_approvers" in refused["msg"]
+
+
+def test_a_pipeline_adds_to_the_second_registry_once_a_person_has_made_its_repository(accounts: Accounts, tmp_path: Path) -> None:
+    """Here, the account of production keeps the backups of the stage."""
+    names_ = ("aws_access_key_id", "aws_secret_access_key", "aws_session_token")
+    keeper = "".join(f"{name} = {os.environ[name.upper()]}\n" for name in names_)
+    accounts.environment.setenv("AWS_SHARED_CREDENTIALS_FILE", str(profiles := tmp_path / "profiles"))
+    found = accounts.sts.assume_role(RoleArn=f"arn:aws:iam::{STAGE}:role/pipeline", RoleSessionName="pipeline")["Credentials"]
+    for name, member in zip(names_, ("AccessKeyId", "SecretAccessKey", "SessionToken"), strict=True):
+        accounts.environment.setenv(name.upper(), found[member])
+    image = f"{FROM}/hello@{accounts.ecr.describe_images(repositoryName='hello', imageIds=[{'imageTag': 'v1.4.0-rc.1'}])['imageDetails'][0]['imageDigest']}"
+    second = SecondRegistry(f"{TO}/backups", profile="keeper")
+
+    def send() -> tuple[bool, list[str]]:
+        return images.send([image], [image], second, access.access(access.defaults() | {"ca_file": accounts.ca_file}), False)
+
+    with pytest.raises(SlipwayError, match="only a run with the profile keeper can add a repository"):
+        send()
+    profiles.write_text(f"[keeper]\n{keeper}")
+    assert [send(), send()] == [(True, []), (False, [])]
+    profiles.unlink()
+    done(accounts.run("image_sign", images=[CANDIDATE], signer=accounts.signer("ada")))
+    assert send() == (True, [])
 
 
 def test_without_a_policy_the_other_account_sees_nothing(accounts: Accounts) -> None:

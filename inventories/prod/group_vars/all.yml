@@ -86,7 +86,9 @@ slipway_backups:
   keep: 35d
   objectives: {rpo: 10m, rto: 1h} # the log of RDS is up to 5 minutes behind
   standby: {region: eu-west-1} # failover.yml builds prod there
-  registry: {host: "{{ aws_account_id }}.dkr.ecr.eu-west-1.amazonaws.com/backups"} # gets a copy of each released image
+  registry: # gets a copy of each released image
+    host: 777788889999.dkr.ecr.eu-west-1.amazonaws.com/backups # fill in: the same account
+    profile: backups # fill in: the same profile; only the run that saves a service's first image needs it
 
 # Metrics, logs, traces, alarms and dashboards in CloudWatch (docs/operate/monitoring.md).
 observability_profile: minimal

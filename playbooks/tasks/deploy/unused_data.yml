@@ -24,10 +24,8 @@
     msg: "unused databases and volumes are unknown: {{ __slipway_unused.msg }}"
   when: __slipway_unused.unused is not defined
 
-- name: Name the old data that restores and clones have kept
+- name: Name the old data that restores, clones and loads have kept
   slipway.platform.backup_copy:
     site: "{{ lookup('slipway.platform.site') }}"
   failed_when: false
-  when:
-    - __slipway_unused.unused is defined and __unused_delete is not defined
-    - slipway.backups | length > 0 or slipway_clone is defined
+  when: __slipway_unused.unused is defined and __unused_delete is not defined

@@ -41,7 +41,7 @@
 - name: Read the services
   ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/score.yml"
 
-- name: Refuse data without backups
+- name: Refuse data and images without backups
   ansible.builtin.fail:
     msg: "{{ slipway.opening.unsaved }}"
   when: slipway.opening.unsaved | length > 0

@@ -21,7 +21,7 @@ observability_node_selector: {}
 observability_tolerations: []
 observability_log_folders: []
 observability_verify_kubelets: false
-observability_storage_class: standard
+observability_storage_class: ""
 observability_metrics_gib: 5
 observability_metrics_retention: 7d
 observability_logs_gib: 5

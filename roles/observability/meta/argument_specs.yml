@@ -154,9 +154,9 @@ argument_specs:
       observability_storage_class:
         description: >-
           StorageClass of new volumes, which must outlive pods and nodes.
-          If empty, it is the cluster's default; the playbooks pass that unless the inventory names one.
+          If empty, it is the cluster's default.
         type: str
-        default: standard
+        default: ""
       observability_metrics_gib:
         description: Size of the volume for metrics, in GiB.
         type: int

@@ -6,7 +6,7 @@ postgres_keep_data: true
 postgres_databases: []
 postgres_namespace: postgres
 postgres_store_namespace: slipway-secrets
-postgres_storage_class: standard
+postgres_storage_class: ""
 postgres_storage: 2Gi
 # A quarter of it is used for shared buffers, as the PostgreSQL manual suggests.
 postgres_memory_mib: 512

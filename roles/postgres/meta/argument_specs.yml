@@ -122,9 +122,11 @@ argument_specs:
         type: str
         default: slipway-secrets
       postgres_storage_class:
-        description: StorageClass of the data volume, for V(local). Its volumes must outlive pods and nodes.
+        description:
+          StorageClass of the data volume, for V(local). Its volumes must outlive pods and nodes. If empty, an existing server keeps its class, and a
+          new one gets the cluster's default.
         type: str
-        default: standard
+        default: ""
       postgres_storage:
         description: Size of the data volume, for V(local).
         type: str

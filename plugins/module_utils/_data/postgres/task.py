@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import time
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -49,5 +50,8 @@ def postgres_version_info(params: dict[str, Any], check_mode: bool, progress: Pr
     if params["kubeconfig"] is None:
         return versions.for_client(params["version"])
     kubeconfig = Path(params["kubeconfig"])
-    existing = None if check_mode and not kubeconfig.exists() else versions.read(Client.open(kubeconfig), params["namespace"])
-    return versions.for_server(params["version"], params["upgrades"], existing)
+    if check_mode and not kubeconfig.exists():
+        return versions.for_server(params["version"], params["upgrades"], None)
+    client, namespace = Client.open(kubeconfig), params["namespace"]
+    chosen = versions.for_server(params["version"], params["upgrades"], versions.read(client, namespace))
+    return replace(chosen, storage_class=versions.storage_class(client, namespace))

@@ -43,6 +43,7 @@ class Result:
     extensions: list[str]
     upgrade_from: Existing | None = None
     warnings: list[str] = field(default_factory=list)
+    storage_class: str = ""
     changed: bool = False
 
 
@@ -59,6 +60,13 @@ def read(client: Client, namespace: str) -> Existing | None:
     if recorded not in map(str, POSTGRES):
         raise Conflict(f"the server in the namespace {namespace} has PostgreSQL {recorded!r} ({ANNOTATION}), which this Slipway lacks; use a newer Slipway")
     return Existing(int(recorded), image, saved)
+
+
+def storage_class(client: Client, namespace: str) -> str:
+    """Return the class that the server's StatefulSet names, which Kubernetes lets nobody change; empty for none."""
+    stateful = client.get(STATEFUL_SET, namespace, "postgres")
+    templates = stateful["spec"].get("volumeClaimTemplates") if stateful else None
+    return str(templates[0]["spec"].get("storageClassName") or "") if templates else ""
 
 
 def for_server(version: str, upgrades: str, existing: Existing | None) -> Result:

@@ -189,8 +189,16 @@ def _of_backups(environment: Environment) -> Iterator[Claim]:
     if not isinstance(second, Mapping):
         return
     host, _slash, folder = str(second.get("host")).partition("/")
-    if ecr.is_ecr(host):
+    profile = second.get("profile") or ""
+    if ecr.is_ecr(host) and profile == _known_profile(profile):  # without its profile, a run creates nothing there
         sources = environment.repositories if is_new else _unused_repositories(environment)
         names = ["/".join(filter(None, (folder, source))) for source in sources]
-        place = {"region": ecr.region_of(host), "profile": second.get("profile") or ""}
+        place = {"region": ecr.region_of(host), "profile": profile}
         yield _claim(kinds.BACKUP_REPOSITORY, names, {}, **place)
+
+
+def _known_profile(profile: str) -> str:
+    # Nearly every task imports this file, and few need the backup storage.
+    from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.object_storage import known_profile
+
+    return known_profile(profile)

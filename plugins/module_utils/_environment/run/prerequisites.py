@@ -264,6 +264,9 @@ def _backups(given: Prerequisite, account: Account) -> Iterator[Problem]:
             )
         if not settings.recipients:
             yield Problem(backups.NAME, keys.NOBODY)
+    if settings.registry and settings.registry.host.startswith(f"{_EXAMPLE_OF_BACKUPS}."):
+        cause = f"is in the example account {_EXAMPLE_OF_BACKUPS}"
+        yield Problem.about(f"{backups.NAME}.registry.host", cause, "write the account that keeps the backups")
     for file in settings.recipients:
         try:
             keys.recipients([file])

@@ -8,6 +8,19 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, Variables
+from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
+
+IMAGES_IN_OWN_ACCOUNT = Danger(
+    "images_in_own_account",
+    "environments",
+    "The backups outlive the environment's AWS account, but the copies of its images do not.",
+)
+UNMASKED_WAL = Danger(
+    "unmasked_wal",
+    "backup targets",
+    "The rows of a cloned PostgreSQL database reach this environment's WAL and backups before their mask runs.",
+)
 
 _OF_EMBEDDED = {"keep": "7d"}
 _WITH_DATA = ("postgres", "mysql", "s3")
@@ -28,17 +41,32 @@ def effective(given: object, cluster_provider: object) -> object:
 
 
 def unsaved(environment: EnvironmentLike) -> str:
-    """Return the refusal of an environment whose services have data that nobody saves or gives up; else nothing."""
+    """Return the refusals of a run that adds data or images which a recovery would lack; empty if there are none."""
+    return "\n".join(map(str, (*_without_store(environment), *_in_own_account(environment))))
+
+
+def _without_store(environment: EnvironmentLike) -> Iterator[Problem]:
     settings = environment.settings
     if settings.slipway_backups or settings.backups_off or settings.cluster_provider == "kind":
-        return ""
-    if not (names := sorted(set(_data_of(environment.score)))):
-        return ""
-    return (
-        f"{environment.name} has data ({', '.join(names)}), and no backups: write a store in slipway_backups "
-        "(docs/operate/backups.md). If the data may be lost, or you save it in another way, write "
-        "`slipway_backups: false`"
-    )
+        return
+    if names := sorted(set(_data_of(environment.score))):
+        remedy = "write a store (docs/operate/backups.md). If the data may be lost, or you save it in another way,"
+        remedy += " write `slipway_backups: false`"
+        yield Problem.about("slipway_backups", f"names no store, so nothing would save {', '.join(names)}", remedy)
+
+
+def _in_own_account(environment: EnvironmentLike) -> Iterator[Problem]:
+    """A store in another account shows that the environment is to outlive its own, for which it needs its images."""
+    settings = environment.settings
+    store, registry = (settings.slipway_backups.get(key) for key in ("store", "registry"))
+    if not (isinstance(store, Mapping) and isinstance(registry, Mapping)):
+        return
+    keeper, own = str(store.get("account") or ""), settings.aws_account_id
+    if keeper not in ("", own) and str(registry.get("host")).startswith(f"{own}.dkr"):
+        cause = f"is in the environment's own account {own}, so no image would outlive that account"
+        remedy = f"write a host in the account {keeper}, and your profile for it in registry.profile"
+        problem = Problem.about("slipway_backups.registry.host", cause, remedy)
+        yield from settings.waivers.problems(IMAGES_IN_OWN_ACCOUNT, environment.name, problem)
 
 
 def _data_of(score: Mapping[str, Any]) -> Iterator[str]:
@@ -75,4 +103,4 @@ _VARIABLES: Variables = {
         {"like": "backup_clone.settings"},
     ),
 }
-FEATURE = Feature(_VARIABLES, view={"saves_files": saves_files})
+FEATURE = Feature(_VARIABLES, view={"saves_files": saves_files}, dangers=(IMAGES_IN_OWN_ACCOUNT, UNMASKED_WAL))

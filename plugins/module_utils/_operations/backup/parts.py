@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.listing import is_accepted
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.may_change import is_accepted
 
 KINDS = {
     "postgres": "postgres.kind:Postgres",

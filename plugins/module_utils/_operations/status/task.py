@@ -164,6 +164,6 @@ def _unused(ask: _Asker, params: Mapping[str, Any], delete: str) -> Answer:
         "command": delete,
     }
     found = ask.optional("unused data", "unused_data", options)
-    if "unused" in found and (site["backups"] or params["clones"]):
+    if "unused" in found:
         ask.optional("kept copies", "backup_copy", {"site": site})
     return found

@@ -46,10 +46,10 @@ class Wishes:
     own: bool = False
 
 
-def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs) -> tuple[dict[str, int], list[str]]:
-    """Return the number of statements that were left out, by their subject, and warnings."""
+def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs, keep_as: str = "") -> tuple[dict[str, int], list[str]]:
+    """Return the number of statements that were left out, by their subject, and warnings. ``keep_as``: see ``swap``."""
     stage = staging.Staging(database)
-    return staged(stream, stage, staging.look(psql, database), psql, programs, Wishes(stage.swap()))
+    return staged(stream, stage, staging.look(psql, database), psql, programs, Wishes(stage.swap(keep_as)))
 
 
 def staged(

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -15,7 +16,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres im
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.extensions import enter
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import owner_of, readers_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Psql
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier, literal
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import NAME_BYTES, identifier, literal
+
+OF_A_LOAD = ("load", "old")
+"""The labels of the databases that a load which did not end may leave."""
+_LONGEST_LABEL = 16
 
 # A table that inherits is created with the columns of its parents first, even those that were added later.
 _REORDERED = """\
@@ -199,8 +204,25 @@ class Staging:
                 script += f"{alter} SET {identifier(key)} = {literal(value)};\n"
         return script
 
-    def swap(self) -> str:
-        return exchange(self.database, self.name, f"{self.database}.old") + readers.grant(self.database)
+    def swap(self, keep_as: str = "") -> str:
+        """``keep_as``: the label of the copy with the old data. Without one, ``clear`` deletes that data."""
+        old = name_of(self.database, keep_as or "old")
+        script = f"BEGIN;\n{exchange(self.database, self.name, old)}{closed(identifier(old), self.database)}COMMIT;\n"
+        return script + readers.grant(self.database)
+
+
+def name_of(database: str, label: str) -> str:
+    """Return the name of a copy. A long name is shortened alike for all labels."""
+    room = NAME_BYTES - _LONGEST_LABEL - 1
+    if len(database) > room and label not in OF_A_LOAD:
+        database = f"{database[: room - 9]}~{hashlib.sha256(database.encode()).hexdigest()[:8]}"
+    return f"{database}.{label}"
+
+
+def closed(quoted: str, database: str) -> str:
+    """The service's logins have the owner's rights. So has an administrator that is no superuser, which therefore needs its own."""
+    owner = identifier(owner_of(database))
+    return f"GRANT CONNECT ON DATABASE {quoted} TO CURRENT_USER;\nREVOKE CONNECT ON DATABASE {quoted} FROM {owner};\n"
 
 
 def exchange(live: str, new: str, old: str) -> str:

@@ -7,10 +7,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -18,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection, model
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, source
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, source, staging
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod
 
@@ -39,6 +41,7 @@ class Loaded:
     change: str
     left_out: dict[str, int] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
+    kept: str = ""
     changed: bool = True
 
 
@@ -69,11 +72,20 @@ def postgres_load(params: dict[str, Any], check_mode: bool, progress: Progress) 
         with Ticker(progress).during(f"Loading {database}"):
             psql, programs = _reach(params, progress)
             forgotten = _forget_migrations(params, database)
-            left_out, warnings = load.load(stream, database, psql, programs)
+            kept = _free_label(psql, database) if params["keep_old"] else ""
+            left_out, warnings = load.load(stream, database, psql, programs, kept)
     progress(f"Loaded {database}" + (f"; left out: {', '.join(left_out)}" if left_out else ""))
     for line in migrations.next_release(forgotten):
         progress(line)
-    return Loaded(database, change, left_out, warnings)
+    return Loaded(database, change, left_out, warnings, kept)
+
+
+def _free_label(psql: InPod, database: str) -> str:
+    """Return a label for the old data, as a restore names it."""
+    names, now = psql("SELECT datname FROM pg_database;\n").splitlines(), utc_now()
+    while staging.name_of(database, label := f"old{now:%y%m%d%H%M%S}") in names:
+        now += timedelta(seconds=1)
+    return label
 
 
 def _forget_migrations(params: dict[str, Any], database: str) -> list[str]:

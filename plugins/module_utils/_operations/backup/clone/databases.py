@@ -9,9 +9,10 @@ from dataclasses import replace
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.plan import Step
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.server import SECONDS
 
 

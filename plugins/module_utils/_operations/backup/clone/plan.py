@@ -9,12 +9,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIGRATION, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.declaration import UNMASKED_WAL
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
 
 _ALIKE = {"rds": "postgres"}
+_KEYS = ("masks", "leave", "unmasked")
 
 
 @dataclass(frozen=True)
@@ -42,9 +46,11 @@ def check_allowed(environment: str, source: str, settings: Mapping[str, Any]) ->
 def masks(settings: Mapping[str, Any], parts: Sequence[Part], project_dir: Path) -> dict[str, str]:
     """Read the masks. A misspelt name would let data through unmasked, so each must be that of a part."""
     names = {part.name for part in parts}
-    for key in ("masks", "leave"):
+    for key in _KEYS:
         if unknown := [str(name) for name in settings[key] if name not in names]:
             raise InvalidInput(f"slipway_clone.{key} names {unknown[0]!r}, which is no backup target of this environment; {did_you_mean(unknown[0], names)}")
+    if both := sorted(set(settings["unmasked"]) & {*settings["masks"], *settings["leave"]}):
+        raise InvalidInput(f"slipway_clone.unmasked names {both[0]}, and so does masks or leave: keep only one of them")
     found = {}
     for name, file in settings["masks"].items():
         with wrong_at(f"slipway_clone.masks.{name}"):
@@ -73,6 +79,23 @@ def steps(wanted: Sequence[Part], offered: Sequence[Part], scripts: Mapping[str,
         else:
             found.append(Step(sources[part.name, family(part)], part, scripts.get(part.name, "")))
     return found, lines
+
+
+def check_exposure(found: Sequence[Step], unmasked: Sequence[str], has_backups: bool) -> None:
+    """Refuse to let data in as it is, unless the inventory names it. A target that was added later is in no list."""
+    problems: list[Problem] = []
+    for step in found:
+        name = step.part.name
+        if not step.mask and name not in unmasked:
+            remedy = "give it a script in slipway_clone.masks, or name it in slipway_clone.leave"
+            remedy += f"; to copy it as it is, write `unmasked: [{name}]` in slipway_clone"
+            problems.append(Problem(name, "it has no mask", remedy))
+        # RDS archives its WAL whatever the inventory says.
+        elif step.mask and (step.part.kind == "rds" or (step.part.kind == "postgres" and has_backups)):
+            cause = "its rows would reach this environment's archived WAL before the mask runs"
+            remedy = "let only people who may see the source's data open these backups"
+            problems += waivers.of_task().problems(UNMASKED_WAL, name, Problem(name, cause, remedy))
+    waivers.refuse(problems)
 
 
 def family(part: Part) -> str:

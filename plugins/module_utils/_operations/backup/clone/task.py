@@ -37,6 +37,7 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
     steps, lines = plan.steps(wanted, declared(origin.results), scripts, params["settings"]["leave"])
     if not steps:
         raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))
+    plan.check_exposure(steps, params["settings"]["unmasked"], bool(params["site"]["backups"]))
     action = plan.action(name, steps)
     if check_mode:
         for line in (*lines, Foretold(f"Would {action}")):

@@ -27,6 +27,7 @@ SECONDS = 12 * 3600
 SHIPPED = (
     *(f"_base/{name}.py" for name in ("clock", "command", "errors", "limits", "terminal")),
     "_operations/backup/files/pod/*.py",
+    "_operations/backup/may_change.py",
     "_operations/backup/store/health.py",
 )
 SCRATCH = {"name": "scratch", "mountPath": "/scratch"}

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from typing import IO
@@ -15,25 +14,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kube
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import readers
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, staging
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.extensions import enter
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import NAME_BYTES, identifier, literal
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier, literal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import LABEL, Copy, Fingerprint, differences
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import fingerprint
 
-_LONGEST_LABEL = 16
-_OF_A_LOAD = ("load", "old")
 _LOADED, _RECOVERED = "loaded", "recovered"
-
-
-def name_of(database: str, label: str) -> str:
-    """Return the name of a copy. A long name is shortened alike for all labels."""
-    room = NAME_BYTES - _LONGEST_LABEL - 1
-    if len(database) > room and label not in _OF_A_LOAD:
-        database = f"{database[: room - 9]}~{hashlib.sha256(database.encode()).hexdigest()[:8]}"
-    return f"{database}.{label}"
 
 
 @dataclass(frozen=True)
@@ -78,7 +68,7 @@ class Databases:
         ours = ("", f"{database}_a", f"{database}_b")  # other roles may not exist here, or not be ours to change
         settings = [each for each in found.settings if each.here and each.role in ours]
         last = stage.configure(settings) + f"DROP DATABASE IF EXISTS {name} WITH (FORCE);\n"
-        last += f"BEGIN;\nALTER DATABASE {identifier(stage.name)} RENAME TO {name};\n{_closed(name, database)}COMMIT;\n"
+        last += f"BEGIN;\nALTER DATABASE {identifier(stage.name)} RENAME TO {name};\n{staging.closed(name, database)}COMMIT;\n"
         copied = {f"the setting {each.key}" for each in settings}
         copied -= {f"the setting {each.key}" for each in found.settings if each.role not in ours}
         found = replace(found, own=[each for each in found.own if each not in copied])
@@ -122,7 +112,7 @@ class Databases:
         live, owner = identifier(database), identifier(owner_of(database))
         script = "" if database in names else f"CREATE DATABASE {live} OWNER {owner};\nREVOKE ALL ON DATABASE {live} FROM PUBLIC;\n"
         opened = f"REVOKE CONNECT ON DATABASE {live} FROM CURRENT_USER;\nGRANT CONNECT ON DATABASE {live} TO {owner};\n"
-        script += f"BEGIN;\n{staging.exchange(database, new, old)}{opened}{_closed(identifier(old), database)}COMMIT;\n"
+        script += f"BEGIN;\n{staging.exchange(database, new, old)}{opened}{staging.closed(identifier(old), database)}COMMIT;\n"
         self.psql(script + readers.grant(database))
 
     def _need_owner(self, database: str) -> None:
@@ -131,11 +121,6 @@ class Databases:
 
 
 def _checked(label: str) -> str:
-    if not LABEL.fullmatch(label) or label in _OF_A_LOAD:
-        raise InvalidInput(f"{label!r} can't name a copy of a database: the labels {' and '.join(_OF_A_LOAD)} belong to a load that did not end")
+    if not LABEL.fullmatch(label) or label in staging.OF_A_LOAD:
+        raise InvalidInput(f"{label!r} can't name a copy of a database: the labels {' and '.join(staging.OF_A_LOAD)} belong to a load that did not end")
     return label
-
-
-def _closed(quoted: str, database: str) -> str:
-    """The service's logins have the owner's rights. So has an administrator that is no superuser, which therefore needs its own."""
-    return f"GRANT CONNECT ON DATABASE {quoted} TO CURRENT_USER;\nREVOKE CONNECT ON DATABASE {quoted} FROM {identifier(owner_of(database))};\n"

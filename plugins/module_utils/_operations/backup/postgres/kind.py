@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import literal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
@@ -34,7 +35,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 )
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import mark, older, pods, recovery, server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.catalog import Catalog
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.wal import Row, Wal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import grant
 

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import plan
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Credential, owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import COMMAND, InPod, Login
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier, literal
@@ -27,7 +28,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import points
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Fingerprint, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import fingerprint
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds import mark
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import DNS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.restic import Restic

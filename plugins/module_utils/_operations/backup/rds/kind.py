@@ -22,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.opti
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NETWORK_POLICY, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, settle
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
@@ -38,7 +39,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
     Target,
     differences,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds import dumps, indexes, mark, states
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.instances import SECONDS, Instance, Instances
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.states import MOMENT, SNAPSHOT
@@ -85,6 +86,10 @@ class Rds:
             at, prints = mark.mark(self._live.psql, [part.database for part in parts])
         self._instances.until_restorable(log, at)
         return [Point(part.name, at, name, f"{MOMENT}{at}", fingerprint=each) for part, each in zip(parts, prints, strict=True)]
+
+    def save_last(self, parts: Sequence[Part], name: str) -> list[Point]:
+        """Dump before a teardown: a purge, now or later, deletes the WAL, the snapshots and their key."""
+        return [self._dump(part, name) for part in parts]
 
     def kept(self, parts: Sequence[Part], *, flush: bool = True, **_gaps: bool) -> list[Kept]:
         """Nothing makes RDS upload its log sooner. With ``flush``, the span of a live instance ends now, and ``restore`` waits for the upload."""

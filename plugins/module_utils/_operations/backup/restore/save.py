@@ -28,15 +28,19 @@ def point_name(given: str, now: datetime) -> str:
     return given or f"manual-{now:%Y%m%d-%H%M%S}"
 
 
-def save(context: BackupContext, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
-    """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet."""
+def save(context: BackupContext, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False, last: bool = False) -> list[Point]:
+    """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet.
+
+    ``last``: the environment is about to go, so each point must be in the store itself.
+    """
     points: list[Point] = []
     failures: list[tuple[str, SlipwayError]] = []
     for kind, same in by_kind(parts, context):
         names = ", ".join(part.name for part in same)
         try:
             with Ticker(context.progress).during(f"Saving {names}"):
-                points += kind.save(same, name, quick=quick)
+                saving = getattr(kind, "save_last", None) if last else None
+                points += saving(same, name) if saving else kind.save(same, name, quick=quick)
         except LeaseLost:
             raise
         except SlipwayError as error:

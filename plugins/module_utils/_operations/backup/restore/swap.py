@@ -37,7 +37,7 @@ class Swaps:
     def named(self, name: str) -> Swap:
         swaps = {swap.name: swap for swap in self.journal.read()}
         if name not in swaps:
-            raise InvalidInput(f"there is no kept copy {name!r}; {did_you_mean(name, swaps) or 'no restore or clone keeps old data'}")
+            raise InvalidInput(f"there is no kept copy {name!r}; {did_you_mean(name, swaps) or 'no restore, clone or load keeps old data'}")
         return swaps[name]
 
     def interrupted(self, playbook: str, asked: Mapping[str, str]) -> Swap | None:

@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Point, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import bring, save, tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.journal import Swap
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.journal import DONE, Swap
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
 
 
@@ -166,6 +166,8 @@ def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
     if params["step"] == "list":
         return Handled(False, _shown(tell.kept_copies(swaps.journal.read(), _commands(swaps.context)), progress))
+    if params["step"] == "record":
+        return Handled(True, [] if check_mode else _recorded(swaps, params["name"], params["database"]))
     swap = swaps.named(params["name"])
     if params["step"] == "delete":
         swaps.check_unused(swap)
@@ -176,6 +178,13 @@ def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     with Ticker(progress).during(f"Deleting a copy of {swap.names}"):
         (swaps.delete if params["step"] == "delete" else swaps.drop)(swap)
     return Handled(True)
+
+
+def _recorded(swaps: Swaps, name: str, database: str) -> list[str]:
+    """Note the old data that a load has kept, as that of a finished restore."""
+    parts = [part for part in declared(swaps.context.results) if (part.role, part.database) == ("postgres", database)]
+    swap = Swap(name, name.replace("old", "new"), parts, f"load a dump into {database}", "load", {}, DONE)
+    return _shown(tell.kept_copies([swaps.journal.write(swap)], _commands(swaps.context)), swaps.context.progress)
 
 
 def _swapped(swaps: Swaps, swap: Swap) -> list[str]:

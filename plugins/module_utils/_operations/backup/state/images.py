@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import json
 from collections import deque
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access as AwsAccess
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, refusals
@@ -31,6 +33,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.owners
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.object_storage import known_profile
+
+_READ = ("BatchCheckLayerAvailability", "BatchGetImage", "GetDownloadUrlForLayer", "ListImages")
+_ADD = ("CompleteLayerUpload", "InitiateLayerUpload", "PutImage", "UploadLayerPart")
+_USE = [f"ecr:{action}" for action in (*_READ, *_ADD)]
 
 
 def released(revisions: Sequence[Revision], hosts: Collection[str]) -> dict[str, str]:
@@ -47,11 +54,8 @@ def released(revisions: Sequence[Revision], hosts: Collection[str]) -> dict[str,
 def send(images: Collection[str], running: Collection[str], second: Registry, access: Access, check_mode: bool) -> tuple[bool, list[str]]:
     """Copy images with their signatures. Return whether anything changed, and warnings."""
     copies = [Image(source, _in(second, source), (_tag(source),)) for source in map(Reference.parse, images)]
-    if ecr.is_ecr(second.host) and copies:
-        wanted = tuple(map(_repository, sorted({each.destination.repository for each in copies})))
-        aws = Aws(AwsAccess(ecr.region_of(second.host), second.profile))
-        if repositories.ensure(aws, _own(wanted), check_mode).changed and check_mode:
-            return True, []
+    if ecr.is_ecr(second.host) and copies and _ensure_repositories(copies, second, access, check_mode) and check_mode:
+        return True, []
     access = _with(access, second)
     # Only with REQUIRE does an image that is there already get its later statements. It refuses an image without any.
     done = _promote(copies, access, REQUIRE, check_mode)
@@ -59,8 +63,45 @@ def send(images: Collection[str], running: Collection[str], second: Registry, ac
     done |= _promote(bare, access, CARRY, check_mode)
     extended = [image for image, promoted in done.items() if promoted.state == CHANGED and _has_overflow(promoted)]
     untidy = [] if check_mode else _drop_repeats(extended, access)
-    warnings = _judged(done, {Reference.parse(image).digest for image in running}, f"copied to {second.prefix}")
+    action = f"copied to {second.prefix}"
+    if second.profile and not known_profile(second.profile):
+        action += f", where only a run with the profile {second.profile} can add a repository"
+    warnings = _judged(done, {Reference.parse(image).digest for image in running}, action)
     return any(each.state == CHANGED for each in done.values()), [*warnings, *untidy]
+
+
+def _ensure_repositories(copies: Sequence[Image], second: Registry, access: Access, check_mode: bool) -> bool:
+    """Create the repositories, and admit the accounts of the originals. Return whether anything changed.
+
+    A pipeline lacks the profile of the registry's account. It pushes with its own identity, which the policy admits.
+    """
+    if second.profile and not known_profile(second.profile):
+        return False
+    aws = Aws(AwsAccess(ecr.region_of(second.host), second.profile or access.aws_profile))
+    names = sorted({each.destination.repository for each in copies})
+    changed = repositories.ensure(aws, _own(tuple(map(_repository, names))), check_mode).changed
+    writers = {ecr.account_of(each.source.registry) for each in copies} - {"", ecr.account_of(second.host)}
+    if second.profile and writers and not (changed and check_mode):
+        changed |= any([_admit(aws, name, writers, check_mode) for name in names])  # noqa: C419 - each must run
+    return changed
+
+
+def _admit(aws: Aws, repository: str, accounts: Collection[str], check_mode: bool) -> bool:
+    """Let accounts read and add images, but delete none. Keep the policy's other statements."""
+    found = aws.find("ecr", "get_repository_policy", repositoryName=repository)
+    policy = read_json(found["policyText"], f"the policy of {repository}") if found else {"Version": "2012-10-17"}
+    statements = policy.get("Statement", [])
+    statements = statements if isinstance(statements, list) else [statements]
+    present = {each.get("Sid") for each in statements}
+    added = [
+        {"Sid": sid, "Effect": "Allow", "Principal": {"AWS": f"arn:{aws.partition}:iam::{account}:root"}, "Action": _USE}
+        for account in sorted(accounts)
+        if (sid := f"SlipwayBackupsOf{account}") not in present
+    ]
+    if added and not check_mode:
+        text = json.dumps(policy | {"Statement": [*statements, *added]})
+        aws.call("ecr", "set_repository_policy", repositoryName=repository, policyText=text)
+    return bool(added)
 
 
 def _repository(name: str) -> repository_options.Repository:
@@ -152,7 +193,7 @@ def _tag(image: Reference) -> str:
 def _with(access: Access, second: Registry) -> Access:
     """Add the credentials and the authority of the second registry."""
     own = Keychain.from_file(second.auth_file).of(second.host) if second.auth_file else access.keychain.of(second.host)
-    own = ecr.keychain_of(own, second.host, second.profile or access.aws_profile)
+    own = ecr.keychain_of(own, second.host, known_profile(second.profile) or access.aws_profile)
     ask = own.helpers.get(second.host) or own.helpers.get("")  # a helper for all registries must not answer for the first one
     keychain = Keychain(own.entries, {second.host: ask} if ask else {}).over(access.keychain)
     return replace(access, keychain=keychain, ca_files={second.host: second.ca_file} if second.ca_file else {})

@@ -124,7 +124,7 @@ def _save_parts(
         return [part.name for part in intact]
     namespace = place.backend.services_namespace
     early = not history.current(history.read(cluster.client, namespace, namespace))
-    return [point.part for point in parts.save(place.context(store), intact, name, quick=True, early=early)]
+    return [point.part for point in parts.save(place.context(store), intact, name, quick=True, early=early, last=True)]
 
 
 def _save_state(place: ClusterAccess, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:

@@ -45,7 +45,7 @@ def wanted(given: Given, place: object_storage.ObjectStorage) -> dict[str, Any]:
         return {}
     bucket, own = place.bucket, given.aws.get("account", "")
     foreign = bucket.account not in ("", own)
-    if foreign and not object_storage.owner_profile(bucket):
+    if foreign and not object_storage.known_profile(bucket.profile):
         try:
             place.names("")
         except NoBucket:

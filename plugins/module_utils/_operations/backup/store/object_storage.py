@@ -48,16 +48,18 @@ def of(given: Given, progress: Progress) -> ObjectStorage:
     store = given.settings.store
     if isinstance(store, Folder):
         return InFolder(store)
-    return InBucket(store, owner_profile(store) or given.aws.get("profile", ""), login(given, store.credentials, progress) if store.credentials else None)
+    return InBucket(
+        store, known_profile(store.profile) or given.aws.get("profile", ""), login(given, store.credentials, progress) if store.credentials else None
+    )
 
 
 def full(location: str, detail: str) -> Conflict:
     return Conflict(f"the backup storage {location} is full ({detail}): make room there, or name a larger one in {NAME}.store", location=location)
 
 
-def owner_profile(bucket: Bucket) -> str:
-    """Return the profile for the bucket's account if this machine has it. A pipeline has not, and reaches the bucket with its own identity."""
-    return bucket.profile if bucket.profile and bucket.profile in _boto("botocore.session").Session().available_profiles else ""
+def known_profile(profile: str) -> str:
+    """Return the profile for the backups' account if this machine has it. A pipeline has not, and uses its own identity."""
+    return profile if profile and profile in _boto("botocore.session").Session().available_profiles else ""
 
 
 @dataclass(frozen=True)

@@ -78,3 +78,12 @@ def test_an_unknown_server_is_not_a_new_one(tmp_path: Path) -> None:
         ask(tmp_path, {SPACE: ""}, Fault("GET", "statefulsets", 403))
     with pytest.raises(Conflict, match="newer Slipway"):
         ask(tmp_path, {SPACE: "", SET: "19"})
+
+
+def test_a_server_keeps_the_storage_class_that_it_names(tmp_path: Path) -> None:
+    assert ask(tmp_path, {}).storage_class == ""
+    claim = {"accessModes": ["ReadWriteOnce"], "storageClassName": "standard", "resources": {"requests": {"storage": "1Gi"}}}
+    spec = KINDS[SET]["spec"] | {"volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}]}
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setitem(KINDS, SET, KINDS[SET] | {"spec": spec})
+        assert ask(tmp_path, {SPACE: "17", SET: "17"}).storage_class == "standard"

@@ -39,7 +39,7 @@ def sample(wanted: dict[str, Any], key: str) -> Any:
         return wanted["enum"][-1]
     if kind == "array":
         return [sample(wanted["items"], key)]
-    if kind == "object":
+    if kind in ("object", ["object", "boolean"]):
         return {name: sample(each, name) for name, each in wanted.get("properties", {}).items()}
     if kind in ("integer", "number"):
         return max(wanted.get("minimum", 1), 1)

@@ -50,7 +50,10 @@ def test_a_site_validates_each_of_these_roles():
     ("given", "wanted"),
     [
         ({"slipway_stage": "build", "ansible_run_tags": ["ingress", "eks"]}, ["ingress"]),
-        ({"slipway_stage": "provision", "cluster_provider": "existing", "observability_profile": "off"}, ["ingress", "postgres", "secrets", "backup"]),
+        (
+            {"slipway_stage": "provision", "cluster_provider": "existing", "observability_profile": "off", "slipway_backups": {"keep": "7d"}},
+            ["ingress", "postgres", "secrets", "backup"],
+        ),
         ({"slipway_stage": "promote"}, ["release"]),
         (
             {"slipway_stage": "promote", "slipway_guest_of": "host", "provision": True, "__slipway_allowed": True},

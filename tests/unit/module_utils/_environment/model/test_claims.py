@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from functools import cache
+from pathlib import Path
 from typing import Any
 
+import pytest
 from support.actions import run
 from support.environments import Environment
 from support.tree import CHECKOUT
@@ -44,8 +46,11 @@ def test_an_unchanged_environment_needs_no_lookup() -> None:
     assert names(**results()) == set()
 
 
-def test_only_the_new_names_of_an_environment_are_looked_up() -> None:
+def test_only_the_new_names_of_an_environment_are_looked_up(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "config"))
     added = {"slipway_secrets": [{"name": "token"}], **results(services=("hello",))}
+    assert names(**added) == {"herald", "slipway/prod/token"}, "without its profile, a run creates nothing in the second registry"
+    (tmp_path / "config").write_text("[profile backups]\n")
     assert names(**added) == {"herald", "backups/herald", "slipway/prod/token"}
 
 

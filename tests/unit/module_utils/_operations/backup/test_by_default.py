@@ -47,3 +47,15 @@ def test_another_cluster_with_data_needs_a_store_or_false(cluster: str, run: Run
 def test_a_rollback_asks_for_no_backups() -> None:
     for run in (Run(stage="rollback"), Run(stage="promote", switches=Switches(rollback=True)), Run(stage="dump")):
         assert not refusal("existing", None, score("postgres"), run)
+
+
+@pytest.mark.parametrize(
+    ("keeper", "host", "waived", "refused"),
+    [("2" * 12, "1" * 12, [], True), ("2" * 12, "1" * 12, ["prod"], False), ("2" * 12, "2" * 12, [], False), ("", "1" * 12, [], False)],
+)
+def test_the_images_outlive_the_account_if_the_data_does(keeper: str, host: str, waived: list[str], refused: bool) -> None:
+    backups = {"store": {"bucket": "shop", "account": keeper}, "registry": {"host": f"{host}.dkr.ecr.eu-west-1.amazonaws.com"}}
+    given = {"slipway_environment": "prod", "aws_account_id": "1" * 12, "slipway_backups": backups}
+    environment = Environment(Settings.read((given | {"slipway_waivers": {"images_in_own_account": waived}}).get), Results({}))
+    assert bool(opening._data(environment, Run(stage="provision"))["unsaved"]) == refused
+    assert not opening._data(environment, Run(stage="rebuild", switches=Switches(deploys=True)))["unsaved"]

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import LABEL
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import catalog, pods
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import Access
 from support.pod_security import violations
 

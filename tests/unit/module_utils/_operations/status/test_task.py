@@ -49,16 +49,16 @@ def look(backups: bool = False, failing: str = "", **given: Any) -> tuple[Result
         },
         **{"results": {"release_result": {"services": {"shop": {}}}}, "aws": {"region": "r", "profile": "p"}, "commands": {"door": "./slipway prod"}},
     }
-    params = dict.fromkeys(("directory", "ledger", "policy", "ca_file", "auth_file", "source", "destination", "asleep", "clones", "tree", "home"), "")
+    params = dict.fromkeys(("directory", "ledger", "policy", "ca_file", "auth_file", "source", "destination", "asleep", "tree", "home"), "")
     params |= {"site": site, "services": [{"name": "shop"}, {"source": "x"}], "environments": [], "server_namespaces": []}
     result = environment_status(params | given, False, lines.append, run, Started(CHECKOUT, CHECKOUT, ["prod"]))
     return result, asked, [line for line in lines if not isinstance(line, Passing)]
 
 
 def test_each_setting_selects_its_modules() -> None:
-    for tree, home, asleep, backups, clones in product((False, True), repeat=5):
-        result, asked, _ = look(backups, tree=tree, home={"host": ""} if home else None, asleep=asleep, clones=clones)
-        wanted = {"tree_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep and (backups or clones)}
+    for tree, home, asleep, backups in product((False, True), repeat=4):
+        result, asked, _ = look(backups, tree=tree, home={"host": ""} if home else None, asleep=asleep)
+        wanted = {"tree_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep}
         assert set(asked) == {name for name in ANSWERS if wanted.get(name, True)}
         here = asked["promotion_status"]["environments"][0]
         assert (here["pulls"], bool(here["committed"]), bool(here["rollouts"]), bool(result.faults["committed"])) == (tree, tree, not tree, tree)

@@ -9,8 +9,7 @@ import hashlib
 import json
 import os
 import stat
-from collections.abc import Iterable, Iterator, Sequence
-from fnmatch import fnmatchcase
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -134,11 +133,6 @@ def state_of(path: Path) -> str:
     """Return a text that changes with every write; empty if there is no such file."""
     found = _stat(path)
     return f"{_state(found)} {found.st_size}" if found else ""
-
-
-def is_accepted(name: str, may_change: Sequence[str], is_database: bool = False) -> bool:
-    """Tell whether the inventory lets a file change during a save. No wildcard gives up a whole SQLite database."""
-    return name in may_change or (not is_database and any(fnmatchcase(name, each) for each in may_change))
 
 
 def _names(root: Path, below: str) -> list[str]:

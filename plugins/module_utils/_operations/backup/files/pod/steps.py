@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import listing, mysql, points, redis, repository, sqlite
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.points import DATA, RECORD, Saved
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.may_change import is_accepted
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import health
 
 FILES, SUMMARY = "files.jsonl", "summary.json"
@@ -121,7 +122,7 @@ def _changes(task: Task, file: Path, missed: Sequence[str]) -> dict[str, Any]:
     databases = [_shown(path) for path in missed]
 
     def unproven() -> Iterator[str]:
-        return (name for name in _moving(file) if not listing.is_accepted(name, task.may_change, name in databases))
+        return (name for name in _moving(file) if not is_accepted(name, task.may_change, name in databases))
 
     return {
         "moving": sum(1 for _ in _moving(file)),

@@ -76,6 +76,21 @@ def test_an_own_dump_returns_while_the_service_is_connected(shop: Shop, tmp_path
         assert shop.service("TABLE before;\n") == "whole|[7]\n"
 
 
+def test_the_old_data_stays_closed_and_can_return(shop: Shop, tmp_path: Path) -> None:
+    database, file, label = shop.service.login.database, tmp_path / "a.dump", "old270109120000"
+    dump(file, "custom", replace(shop.admin.login, database=database), shop.machine.programs)
+    shop.service("UPDATE before SET data = 'later';\n")
+    shop.load(file.read_bytes(), label)
+    assert shop.service("TABLE before;\n") == "whole\n"
+    with pytest.raises(SlipwayError, match="permission denied"):
+        shop.machine.psql(replace(shop.service.login, database=f"{database}.{label}"))("TABLE before;\n")
+    server = Databases(shop.admin, shop.machine.programs)
+    assert [each.label for each in server.copies(database)] == [label]
+    server.swap(database, label, "old270109130000")
+    assert shop.service("TABLE before;\n") == "later\n"
+    server.discard(database, "old270109130000")
+
+
 @pytest.mark.parametrize("pod", ["printf PGDMP; exit 1", "printf PGDMP"])
 def test_a_dump_that_breaks_off_keeps_the_older_file(tmp_path: Path, pod: str) -> None:
     (tmp_path / "a.dump").write_text("older")

@@ -9,8 +9,10 @@ import os
 import random
 import subprocess
 import sys
+from contextlib import nullcontext
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import plan
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import carry
@@ -34,6 +36,8 @@ def test_only_the_inventory_allows_a_clone(source, allowed, said):
     [
         ({"masks": {"shop_db": "mask"}}, "did you mean `shop-db`"),
         ({"leave": ["files"]}, "no backup target of this environment"),
+        ({"unmasked": ["files"]}, "no backup target of this environment"),
+        ({"masks": {"shop-db": "mask"}, "unmasked": ["shop-db"]}, "keep only one"),
         ({"masks": {"shop-db": "absent"}}, "is no file"),
         ({"masks": {"shop-db": None}}, "is no file"),
         ({"masks": {"shop-db": "empty"}}, "would mask nothing"),
@@ -45,7 +49,22 @@ def test_a_doubtful_mask_is_refused(tmp_path, settings, said):
     for name, content in {"mask": b"TRUNCATE people;", "empty": b" \n", "binary": b"ab\xff\xfd"}.items():
         (tmp_path / name).write_bytes(content)
     with pytest.raises(SlipwayError, match=said):
-        plan.masks({"masks": {}, "leave": []} | settings, PARTS, tmp_path)
+        plan.masks({"masks": {}, "leave": [], "unmasked": []} | settings, PARTS, tmp_path)
+
+
+@pytest.mark.parametrize("kind", ["postgres", "rds", "mysql", "volume", "bucket"])
+@pytest.mark.parametrize("has_backups", [False, True])
+def test_no_data_arrives_unmasked_unless_the_inventory_names_it(kind, has_backups):
+    part = Part("shop-new", kind)
+    bare, masked = [plan.Step(part, part, "")], [plan.Step(part, part, "script")]
+    with pytest.raises(SlipwayError, match=r"no mask.*unmasked: \[shop-new\]"):
+        plan.check_exposure(bare, ["shop-db"], has_backups)
+    plan.check_exposure(bare, ["shop-new"], has_backups)
+    archives = kind == "rds" or (kind == "postgres" and has_backups)
+    with pytest.raises(SlipwayError, match=r"unmasked_wal: \[shop-new\]") if archives else nullcontext():
+        plan.check_exposure(masked, [], has_backups)
+    with waivers.applied({"unmasked_wal": ["shop-new"]}):
+        plan.check_exposure(masked, [], has_backups)
 
 
 def test_each_part_is_copied_or_named():

@@ -138,6 +138,7 @@ def test_files_return_with_their_attributes_while_a_writer_goes_on(pods: Pods, m
 
 
 def test_a_point_with_changing_files_fails_its_job_and_expires_nothing(pods: Pods, monkeypatch: pytest.MonkeyPatch) -> None:
+    (pods.data / "store.bin").touch()
     pods.run("save", name="good")
     before, real = pods.snapshots(), repository.save
 
