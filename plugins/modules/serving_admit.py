@@ -11,7 +11,8 @@ version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
   - Fails if a rejected image would gain users, and warns about one that runs already.
-  - In an environment that has received a promotion, fails if a service differs from the one that runs, unless the run promotes it or has a signed bypass.
+  - In an environment that has received a promotion, or whose policy asks for promotions, fails if a service differs
+    from the one that runs, unless the run promotes it or has a signed bypass.
   - Stores the C(score.yaml) of each admitted service, with the files that it names and its folder C(observability), for M(slipway.platform.serving_info).
   - With O(admission), lists the images of the release in the ValidatingAdmissionPolicy of the namespace, and waits until the cluster admits them.
 options:

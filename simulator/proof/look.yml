@@ -48,3 +48,4 @@
           region: "{{ aws_region }}"
           cluster: "{{ __proof_cluster.status }}"
           monthly: "{{ __slipway_estimate.total }}"
+          waivers: "{{ slipway_waivers | default({}) }}"

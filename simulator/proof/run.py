@@ -9,7 +9,7 @@ import os
 import shutil
 import time
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -43,6 +43,7 @@ class Found:
     region: str
     cluster: str
     monthly: float
+    waivers: Mapping[str, Any] = field(default_factory=dict)
 
 
 class Proof:
@@ -51,6 +52,7 @@ class Proof:
     def __init__(self, checkout: Path, folder: Path, say: Callable[[str], None], agree: Callable[[str], bool], play: Play | None = None) -> None:
         self.folder, self.say, self.agree = folder, say, agree
         self.state = folder / "state"  # the environment's own folder has, or will have, files of another account or of a rehearsal
+        self.variables: dict[str, Any] = {"slipway_state_dir": str(self.state)}
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.play = play or (lambda name, arguments, environment, seconds: playbook.run(checkout, name, arguments, environment, folder / "tasks.json", seconds))
 
@@ -93,6 +95,8 @@ class Proof:
             raise ProofError(
                 f"the cluster of {found.environment} is {found.cluster}, and a proof removes everything at its end; choose an environment that is not in use"
             )
+        # The environment has no users, and no earlier one from which its services could come.
+        self.variables["slipway_waivers"] = {**found.waivers, "checkout_before_promotion": [found.environment]}
         self.say("\n=== check")
         if self.play("site.yml", [*self._common(wanted), "--check"], os.environ, None).status:
             raise ProofError("site.yml would fail, so nothing was created; see the reason above")
@@ -100,7 +104,7 @@ class Proof:
 
     def _common(self, wanted: Wanted) -> list[str]:
         """Return the arguments of every playbook."""
-        return [f"--inventory={wanted.inventory}", "--extra-vars", json.dumps({"slipway_state_dir": str(self.state)})]
+        return [f"--inventory={wanted.inventory}", "--extra-vars", json.dumps(self.variables)]
 
     def _hours(self, found: Found, wanted: Wanted) -> float:
         """Return the hours until the removal has to begin."""

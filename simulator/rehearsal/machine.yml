@@ -44,6 +44,15 @@
         dest: "{{ rehearsal_around }}/backups.json"
         mode: "0644"
 
+    # A rehearsal has no earlier environment from which its services could come.
+    - name: Write the waiver with which the checkout is released
+      ansible.builtin.copy:
+        content: "{{ {'slipway_waivers': slipway_waivers | default({}) | combine(__own)} | to_nice_json }}"
+        dest: "{{ rehearsal_around }}/waivers.json"
+        mode: "0644"
+      vars:
+        __own: {checkout_before_promotion: ["{{ slipway_environment }}"]}
+
     - name: Write the settings that name resources of a company
       ansible.builtin.copy:
         content: "{{ __named | to_nice_json }}"

@@ -182,7 +182,8 @@ class Rehearsal:
         ours = {"slipway_state_dir": str(self.folders.state), "eks_api_reachable": not self.outside}
         known = facts.read(self.folders.facts)
         ours |= backups.variables(self.folders.around, known.region, known.account)
-        ours |= json.loads(self.folders.stand_ins.read_text()) if self.folders.stand_ins.exists() else {}
+        for file in (self.folders.stand_ins, self.folders.around / "waivers.json"):
+            ours |= json.loads(file.read_text()) if file.exists() else {}
         argv = [f"--inventory={self.folders.inventory}", "--extra-vars", json.dumps(ours)]
         own = {name: value for name, value in os.environ.items() if not name.upper().startswith(_USERS_OWN)}
         return playbook.run(self.folders.checkout, wanted.playbook, [*argv, *wanted.arguments], {**own, **environment}, self.folders.record)

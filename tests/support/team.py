@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import rejections, statements
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
@@ -44,7 +45,7 @@ class Team:
             (folder / f"{name}.pub").write_bytes(
                 KEYS[name].public_key.public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
             )
-        self.admission = None
+        self.admission, self.waivers = None, {}
         self.policy()
         self.edit(1)
 
@@ -85,7 +86,9 @@ class Team:
 
     def module(self, name, scope, **options):
         options |= {"admission": self.admission} if name == "serving_admit" and self.admission else {}
-        done = actions.run(name, store=self.store, scope=self.scope | scope, **options)
+        with self.monkeypatch.context() as patch:
+            patch.setattr(waivers, "of_task", lambda: waivers.Waivers.read(self.waivers))
+            done = actions.run(name, store=self.store, scope=self.scope | scope, **options)
         if done.get("failed"):
             raise Refused(done["msg"])
         self.warnings += done["warnings"]

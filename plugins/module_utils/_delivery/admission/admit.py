@@ -9,12 +9,15 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import Enum, auto
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, Rejected, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import bypass
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.declaration import CHECKOUT, UNVERIFIED_SPEC
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
@@ -40,7 +43,7 @@ class _Match(Enum):
     SAME = auto()
     DIFFERENT = auto()
     UNPROVEN = auto()
-    """There is nothing to compare with. The service passes with a warning, and its description is not kept."""
+    """There is nothing to compare with. If the service passes, its description is not kept."""
 
 
 class Admission:
@@ -62,12 +65,14 @@ class Admission:
     def built(self, images: Mapping[str, Mapping[str, str]]) -> Admitted:
         """Ask for the bypass of a checkout as soon as its digests are known, so that a refused one provisions nothing."""
         wanted = {name: image["reference"] for name, image in images.items()}
-        if self._state.promoted and not wanted.items() <= {name: each.image for name, each in self._state.served(wanted).items()}.items():
+        if self._state.guarded and not wanted.items() <= {name: each.image for name, each in self._state.served(wanted).items()}.items():
             bypass.granted(self._state.rejections, sorted(wanted.values()), self._now, self._started)
         return Admitted()
 
     def release(self, definitions: Sequence[Object], listed: Sequence[Listed], imported: Mapping[str, str]) -> Admitted:
         state, promotes = self._state, self._purpose == "promote"
+        if self._purpose in ("keep", "render") and not (state.promoted or state.present):
+            self._refuse_first_checkout(listed)
         if not (promotes and self._check):  # the gates answer for a plan
             self._refuse_rejected(definitions, "release another version; `rollout.yml -e rollout=abort` ends a rollout that has begun")
         if self._purpose == "render" and state.current:
@@ -79,13 +84,26 @@ class Admission:
         entries = {each.name: _entry(each, new[each.name], descriptions[each.name], definitions, imported) for each in listed}
         if promotes:
             entries = self._promoted(entries, served, definitions)
-        elif state.promoted:
+        elif state.guarded:
             entries = self._unpromoted(entries, served, definitions)
-        elif state.doubt and state.rejections.trust and not state.rejections.unchecked:
+        elif state.doubt and state.rejections.rules and not state.rejections.unchecked:
             raise Unreachable(f"nothing was released, because it is unknown whether {state.environment} has received a promotion: {state.doubt}; {UNCHECKED}")
         stores = not self._check and self._purpose != "render"
         admits = self._listing.before(definitions)
         return Admitted((stores and state.kept.add(self._news(entries.values()), list(descriptions.values()))) or admits, self._warnings)
+
+    def _refuse_first_checkout(self, listed: Sequence[Listed]) -> None:
+        """A new environment has nothing to keep, unless a rebuild brings back what it has admitted before."""
+        state, environment = self._state, self._state.environment
+        if not listed or not state.guarded or state.served([each.name for each in listed]):
+            return
+        _ = state.rejections  # a mistake in the policy is the better answer
+        raise Denied(
+            f"nothing was released, because {environment} admits only what the gates of its policy have passed.\n"
+            f"  The first run ends like this: {environment} gets its services by their first promotion.\n"
+            f"  To promote them: {ship_command(environment, 'v1.0.0')}\n"
+            f"  A checkout would pass no gate; {waivers.of_task().advice(CHECKOUT, environment)}"
+        )
 
     # -- rejections
 
@@ -100,7 +118,7 @@ class Admission:
         if gains.rejected:
             raise Rejected(f"nothing was changed, because a rejected image gains no users: {gains.rejected}; {advice}")
         # render.yml only writes what the environment has admitted before.
-        if gains.unknown and guarded and asked.rules and not asked.unchecked and self._purpose != "render":
+        if gains.unknown and asked.rules and not asked.unchecked and self._purpose != "render":
             raise Unreachable(f"nothing was changed: {gains.unknown}; {UNCHECKED}")
         self._warnings += filter(None, (gains.unknown, runs.unknown))
         if runs.rejected:
@@ -127,7 +145,7 @@ class Admission:
                 found[name] = replace(each, promoted=True)
                 continue
             if each.tag and before and before.entry is None and not self._fits(name, before, definitions):
-                self._warnings.append(f"no score.yaml of {name} {before.label} was kept, so that of the checkout is used: check the plan")
+                self._use_spec_of_checkout(name, is_way_back=promotion.back)
             found[name] = replace(each, promoted=self._state.promoted, bypass=kept_bypass)
         return found
 
@@ -135,8 +153,8 @@ class Admission:
         """Admit what serves already. A changed, added or removed service comes from a checkout, and needs a bypass."""
         matches = {name: self._match(entry, served.get(name), definitions) for name, entry in entries.items()}
         for name in sorted(name for name in entries if matches[name] is _Match.UNPROVEN):
-            warning = f"no score.yaml of {name} was kept, so that of the checkout is used: check the commit"
-            self._warnings.append(warning)
+            # Any other run has no manifests to compare with only after the cluster was lost.
+            self._use_spec_of_checkout(name, is_way_back=self._purpose != "render" and not self._state.scope["pulls"])
 
         different = {name for name in entries if matches[name] is _Match.DIFFERENT}
         removed = served.keys() - entries.keys()
@@ -149,15 +167,24 @@ class Admission:
         for name, entry in entries.items():
             if matches[name] is _Match.SAME:
                 kept = served[name].entry
-                admitted[name] = replace(entry, promoted=True, bypass=kept.bypass if kept else {})
+                admitted[name] = replace(entry, promoted=self._state.promoted, bypass=kept.bypass if kept else {})
             elif matches[name] is _Match.DIFFERENT:
-                admitted[name] = replace(entry, promoted=True, bypass=bypasses[name])
+                admitted[name] = replace(entry, promoted=self._state.promoted, bypass=bypasses[name])
         return admitted
+
+    def _use_spec_of_checkout(self, name: str, is_way_back: bool) -> None:
+        """A rollback or a rebuild must go on with what there is."""
+        cause = f"{self._state.environment} has not kept the promoted score.yaml of {name}"
+        if is_way_back:
+            self._warnings.append(f"{cause}, so that of the checkout is used: check that it fits the image")
+            return
+        remedy = f"promote {name} again, also the same version"
+        waivers.of_task().require(UNVERIFIED_SPEC, name, f"{cause}, and that of the checkout may differ", remedy)
 
     def _match(self, entry: Entry, served: Served | None, definitions: Sequence[Object]) -> _Match:
         if served is None:
             # The ledger of an earlier release of Slipway has only the promoted services.
-            only_ledger = self._purpose == "render" and not self._state.kept.entries
+            only_ledger = self._purpose == "render" and self._state.promoted and not self._state.kept.entries
             return _Match.UNPROVEN if only_ledger else _Match.DIFFERENT
         if served.entry is not None:
             return _Match.SAME if _same(entry, served) else _Match.DIFFERENT

@@ -54,11 +54,12 @@ def choose(state: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chos
     warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {state.unknown}"] if state.unknown else []
     if _takes_one_service(state):
         return _deploying_one(state, listed, state.scope["only"])
-    if purpose != "promote" and not state.promoted:
+    if purpose != "promote" and not state.guarded:
         return Chosen(warnings=warnings if purpose == "render" else [])
     served = state.served([each.name for each in listed])
     if purpose == "promote":
-        promotion, taken = Promotion.of(state.scope["promotion"]), Taken(warnings=warnings)
+        promotion = Promotion.of(state.scope["promotion"])
+        taken = Taken(warnings=warnings, is_way_back=promotion.back)
         return _returning(state, listed, served, promotion, taken) if promotion.back else _promoting(state, listed, served, promotion, taken, now)
     chosen = _keeping(state, listed, served, purpose == "keep" and bool(served), warnings)
     gone = way_back.removed(state.records.records) - served.keys() if purpose == "render" else ()
@@ -76,7 +77,7 @@ def _takes_one_service(state: ReleaseState) -> bool:
         return False
     purpose: str = state.scope["purpose"]
     if purpose == "keep":
-        return not state.promoted
+        return not state.guarded
     return purpose == "foresee"
 
 
@@ -132,7 +133,8 @@ def _returning(state: ReleaseState, listed: Sequence[Listed], served: Mapping[st
 
 def _with(chosen: Chosen, listed: Sequence[Listed], taken: Taken) -> Chosen:
     sources = [taken.paths.get(each.name, source) for each, source in zip(listed, chosen.sources, strict=True)]
-    return replace(chosen, sources=sources, requested=taken.requested, pinned=taken.pinned, warnings=taken.warnings)
+    chosen = replace(chosen, sources=sources, requested=taken.requested, pinned=taken.pinned)
+    return replace(chosen, warnings=taken.warnings, notes=taken.notes)
 
 
 def _keeping(state: ReleaseState, listed: Sequence[Listed], kept: Mapping[str, Served], keeps_all: bool, warnings: list[str]) -> Chosen:

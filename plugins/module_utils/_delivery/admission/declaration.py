@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 
 HELPERS = {
     "postgres": ("image",),  # BusyBox, for run and shell
@@ -18,6 +19,22 @@ HELPERS = {
     "ingress": ("login", "image"),  # the login proxy
 }
 """The place of each helper image in a role's result. A test asks for a line here when code begins to make containers of its own."""
+
+CHECKOUT = Danger(
+    "checkout_before_promotion",
+    "environments",
+    "Until its first promotion, the environment releases the checkout past all gates of its policy, also unsigned.",
+)
+UNVERIFIED_SPEC = Danger(
+    "unverified_spec",
+    "services",
+    "The promoted image gets the checkout's score.yaml, because the environment has not kept the promoted one.",
+)
+OTHER_DIGEST = Danger(
+    "other_digest",
+    "images that services name by tag",
+    "A promoted service gets the digest that its neighbours run, although it was verified with another.",
+)
 
 _IMAGE = re.compile(r"[a-zA-Z0-9][a-zA-Z0-9._:/-]{0,254}(@sha256:[0-9a-f]{64})?")
 _WORDS = {"true": True, "yes": True, "false": False, "no": False}
@@ -57,7 +74,7 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
 
 
 def _enabled(value: Mapping[str, Any]) -> bool | None:
-    return _WORDS.get(str(value.get("enabled", bool(value))).lower())
+    return _WORDS.get(str(value.get("enabled", True)).lower())
 
 
 def _at(value: Any, path: tuple[str, ...]) -> str:
@@ -68,8 +85,14 @@ def _at(value: Any, path: tuple[str, ...]) -> str:
 
 _VARIABLES: Variables = {
     "slipway_admission": (
-        "Makes the cluster admit only released images, and these C(images), beside the services.",
+        "The services' namespace admits only released images and these C(images), unless C(enabled) is false.",
         {"like": "serving_admit.admission"},
     ),
 }
-FEATURE = Feature(_VARIABLES, reads={"slipway_admission": {}}, mistakes=mistakes, view={"admission": view})
+FEATURE = Feature(
+    _VARIABLES,
+    reads={"slipway_admission": {}},
+    mistakes=mistakes,
+    view={"admission": view},
+    dangers=(CHECKOUT, UNVERIFIED_SPEC, OTHER_DIGEST),
+)

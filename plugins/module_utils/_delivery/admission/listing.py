@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which images the cluster admits in the services' namespace: those of the release that comes, of the kept ones, and the helpers.
 
-The list follows from the history and the inventory, so the next run corrects what an interrupted one left. An image of a service enters it only through
-``_distrusted``, and no image leaves it while a workload uses it.
+The list follows from the history and the inventory, so the next run corrects what an interrupted one left. A new image
+of a service enters it only through ``_distrusted``, and no image leaves it while a workload uses it.
 """
 
 from __future__ import annotations
@@ -12,20 +12,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from itertools import chain
+from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, Unreachable, Untrusted
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, Unreachable, Untrusted
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ADMITTED
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, built_images
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, signatures
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, policy, signatures
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gate_facts import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.admission import images_in, key
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
 
@@ -86,9 +87,12 @@ class Listing:
         if old is not None:
             self._refuse_unsealed(manifests, back, old)
         distrusted = self._distrusted(new, asked)
-        if not self._may_list(manifests, distrusted, running if old is None else ()):
-            return False
+        if old is None:  # it runs already, and without it neither new pods nor the way back could start
+            distrusted = {image: why for image, why in distrusted.items() if image not in images_in(running)}
+        self._refuse_distrusted(manifests, distrusted)
         images = list(dict.fromkeys([*(old or ()), *(image for image in new if image not in distrusted), *self._helpers]))
+        if old is None and not self._may_begin(client, images, bool(manifests)):
+            return False
         needed = {*images_in([*running, *manifests]), *self._helpers}
         # A rollback may not have the Lease yet, and another run may just have listed its images.
         return self._write(client, old, self._pruned(client, images, needed, set(images if back else images_in(chain(*kept)))))
@@ -109,22 +113,28 @@ class Listing:
                 f"{self._namespace} does not admit: {', '.join(images)}\n  {step}."
             )
 
-    def _may_list(self, manifests: Sequence[Object], distrusted: Mapping[str, str], running: Sequence[Object]) -> bool:
-        """Raise ``Untrusted`` for a distrusted image of the release. If one is ``running``, the first list waits."""
-        waiting = distrusted.keys() & images_in(running)
-        if refused := [f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted.keys() - waiting]:
-            environment = self.state.environment
+    def _refuse_distrusted(self, manifests: Sequence[Object], distrusted: Mapping[str, str]) -> None:
+        refused = "; ".join(f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted)
+        if refused:
+            rule = f"{self.state.environment} admits only images that a key of its policy has signed"
             step = "Promote a signed version, or build with such a key as promotion_builder."
-            if not self.state.present:
-                step += f"\n  The first run ends like this: {environment} gets its services by their first promotion."
-                step += f"\n  To promote them: {ship_command(environment, 'v1.0.0')}"
-            raise Untrusted(
-                f"nothing was released, because {environment} admits only images that a key of its policy has signed: {'; '.join(refused)}\n  {step}"
-            )
-        if waiting:  # neither its pods nor the restore after a failed release could start
-            why = "; ".join(f"{image} runs, with {distrusted[image]}" for image in sorted(waiting))
-            self.warnings += [f"the cluster admits every image in {self._namespace} until a signed release serves: {why}"] if manifests else []
-        return not waiting
+            raise Untrusted(f"nothing was released, because {rule}: {refused}\n  {step}")
+
+    def _may_begin(self, client: Client, images: Sequence[str], is_release: bool) -> bool:
+        """The first list must not stop the pods of others. It waits, unless a release depends on it."""
+        keys = set(map(key, (admission.NOTHING, *images)))
+        foreign = [printable(image) for image in admission.of_others(client, self._namespace) if key(image) not in keys]
+        if not foreign:
+            return True
+        text = (
+            f"{self._namespace} is to admit only released images, so pods with these could no longer start: "
+            f"{', '.join(foreign)}\n  Add them to slipway_admission.images, move their workloads, "
+            "or set slipway_admission.enabled: false."
+        )
+        if is_release:
+            raise Conflict(f"nothing was released: {text}")
+        self.warnings.append(f"the next release will be refused: {text}")
+        return False
 
     def _pruned(self, client: Client, images: Sequence[str], needed: set[str], kept: set[str]) -> list[str]:
         """In a full list, the oldest of the ``kept`` images make room. A rollback lists them again."""
@@ -142,26 +152,24 @@ class Listing:
     def _write(self, client: Client, old: Sequence[str] | None, images: Sequence[str]) -> bool:
         objects = admission.manifests(self._namespace, self.state.environment, images)
         keys = set(map(key, (admission.NOTHING, *images)))
-        if old is None and (foreign := [image for image in admission.in_use(client, self._namespace) if key(image) not in keys]):
-            self.warnings.append(
-                f"workloads in {self._namespace} use images that no release has, so they can start no new pods: {', '.join(foreign)}; "
-                "add these to slipway_admission.images, or move the workloads"
-            )
         before = keys if old is None else set(map(key, old))
         return admission.write(client, self._namespace, objects, [image for image in images if key(image) not in before], self.check, self.progress)
 
     def _distrusted(self, images: Sequence[str], releases: Sequence[Sequence[Object]]) -> dict[str, str]:
         """Return the reason for each built image that the policy's keys do not vouch for. In check mode, the images may not be there yet."""
-        asked = self.state.rejections if images and not self.check else None
-        if asked is None or asked.rules is None:
+        if not images or self.check or self.state.takes_any_checkout:
             return {}
-        rules, trust = asked.rules, asked.trust
-        if trust is None:
-            self.warnings.append(f"images are admitted without a look at their signatures, because keys of the policy of {asked.environment} do not exist")
+        asked = self.state.rejections
+        if asked.rules is None:
             return {}
+        policy_file = Path(self.state.scope["rejections"]["policy"])
+        rules = asked.rules if asked.trust else policy.with_readable_keys(policy_file)
         built = {image for release in releases for image in built_images(release).values()}
         if foreign := [image for image in images if image not in built and image not in self._helpers]:
-            self.warnings.append(f"these images are admitted without a signature, because a service names them and does not build them: {', '.join(foreign)}")
+            self.progress(f"admitted by digest, unsigned, since no service builds them: {', '.join(foreign)}")
+        if not rules.keys:
+            return {image: "no public key of the policy can be read" for image in images if image in built}
+        trust = Trust.from_files(rules.keys)
         wanted = rules.part(signatures.Signatures) or signatures.Signatures(frozenset(rules.keys), 1)
         found: dict[str, str] = {}
         with asked.connect() as connect:

@@ -12,10 +12,12 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.declaration import OTHER_DIGEST
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle, candidates, described, plan, statements, waiting
@@ -75,6 +77,8 @@ class Taken:
     requested: dict[str, dict[str, str]] = field(default_factory=dict)
     pinned: dict[str, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    is_way_back: bool = False
 
     def take(self, state: ReleaseState, name: str, found: Bundle) -> None:
         self.paths[name] = str(state.kept.unpack(found.description))
@@ -83,8 +87,13 @@ class Taken:
     def pin(self, name: str, images: Mapping[str, str]) -> None:
         """An environment runs one digest for each tag."""
         for image, digest in images.items():
-            if self.pinned.setdefault(image, digest) != digest:
-                self.warnings.append(f"{name} ran with {image} at {short(digest)}, but gets {short(self.pinned[image])}, because another service has that")
+            shared = self.pinned.setdefault(image, digest)
+            if shared == digest:
+                continue
+            cause = f"{name} ran with {image} at {short(digest)}, but another service has {short(shared)}"
+            if not self.is_way_back:
+                waivers.of_task().require(OTHER_DIGEST, image, cause, "promote both from the same release")
+            self.notes.append(f"{cause}, so both get that")
 
 
 def fetch(connect: Connect, image: str, signed: str, advice: str) -> Bundle:
@@ -130,7 +139,7 @@ def verified(state: ReleaseState, listed: Sequence[Listed], promotion: Promotion
             f"no verification in {upstream} signs the score.yaml of {', '.join(unsigned)}, so that of the checkout is used: verify the candidate there"
         )
     if unbuilt := list(_changed_without_a_build(state, listed)):
-        taken.warnings.append(f"no verification covers a service without a build, so the checkout's score.yaml of {', '.join(unbuilt)} is used: check the plan")
+        taken.notes.append(f"the plan has the checkout's score.yaml of {', '.join(unbuilt)}, which builds no image")
 
 
 def _verified(state: ReleaseState, listed: Listed, promotion: Promotion, taken: Taken, connect: Connect, now: datetime) -> str:

@@ -13,10 +13,12 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.declaration import CHECKOUT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger, options, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.bundle import Bundle
@@ -123,6 +125,31 @@ class ReleaseState:
             return ledger.verify(path, trust, self.environment)
         except SlipwayError as error:
             return ledger.Verified((), 1, error.message)
+
+    @property
+    def guarded(self) -> bool:
+        """Whether the environment takes new versions only by a promotion or a bypass."""
+        return (self._asks_for_promotions and not self._is_waived) or self.promoted
+
+    @property
+    def takes_any_checkout(self) -> bool:
+        """Whether a waiver sets the policy aside for this run."""
+        return self._is_waived and self.scope["purpose"] != "promote" and not self.promoted
+
+    @property
+    def _is_waived(self) -> bool:
+        return waivers.of_task().cover(CHECKOUT, self.environment)
+
+    @cached_property
+    def _asks_for_promotions(self) -> bool:
+        """A policy with a mistake may ask for them."""
+        try:
+            rules = self.rejections.rules
+        except InvalidInput:
+            return True
+        if rules is None:
+            return Path(self.scope["rejections"].get("policy") or "").is_file()
+        return rules.asks_for_promotions
 
     @cached_property
     def promoted(self) -> bool:

@@ -29,6 +29,8 @@ def serving_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
         return Chosen()
     listed = checkout.listed(params["services"], Path(scope["project_dir"]))
     chosen = choose(ReleaseState.read(params["store"], scope), listed, utc_now())
+    for note in chosen.notes if scope["purpose"] == "promote" else ():
+        progress(note)
     if tags := sorted(set(chosen.candidates.values())):
         progress(f"no candidate is named, so {scope['promotion']['version']} is made from {' and '.join(tags)}")
     return chosen

@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import os
+from collections import Counter
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from pathlib import Path
@@ -20,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, upstream, versions, vex
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, signatures, upstream, versions, vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.bypass import SHUT, Bypass
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Part, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, ENVIRONMENT, NAMES, choices
@@ -87,6 +89,12 @@ class Policy:
         """Return the setting of a gate, by its class; None if the policy has none."""
         return next((part for part in self.parts.values() if isinstance(part, kind)), None)
 
+    @property
+    def asks_for_promotions(self) -> bool:
+        """Whether it has a condition that only a promotion checks. Each release checks rejections and signatures."""
+        gates = [gate for gate in self.parts if not (gate.always or gate.top or gate is signatures.DEFINITION)]
+        return bool(self.upstream_name or gates)
+
     def needs(self, facts: str) -> bool:
         """Tell whether a gate needs these facts, which are read only on demand."""
         return any(facts in gate.needs(part) for gate, part in self.parts.items())
@@ -103,6 +111,19 @@ def load(path: Path, keys: bool = True) -> Policy:
     paths, prints = _keys(document, path.parent) if keys else ({}, {})
     policy = _policy(document, paths, prints, _vex(document, path.parent) if keys else {})
     return replace(policy, warnings=tuple(str(each) for each in document.warnings))
+
+
+def with_readable_keys(path: Path) -> Policy:
+    """Read a policy with only the keys that can be read and have one owner. The others vouch for nothing."""
+    document = _checked(path)
+    paths = {name: _place(path.parent, file) for name, file in document.data["keys"].items()}
+    prints: dict[str, str] = {}
+    for name, place in paths.items():
+        with suppress(InvalidInput):
+            prints[name] = fingerprint(load_key(place))
+    owners = Counter(prints.values())
+    usable = {name: found for name, found in prints.items() if owners[found] == 1}
+    return _policy(document, {name: str(paths[name]) for name in usable}, usable, {})
 
 
 def missing_keys(path: Path) -> list[str]:

@@ -129,7 +129,7 @@ class Refusals:
 
 
 def refusals(option: Mapping[str, Any], images: Iterable[str]) -> Refusals:
-    """Answer a rollout, which asks again and again. A missing answer holds it only where a policy with keys is in force."""
+    """Answer a rollout, which asks again and again. A missing answer holds it only where a policy is in force."""
     if not option:
         return Refusals()
     try:
@@ -137,7 +137,7 @@ def refusals(option: Mapping[str, Any], images: Iterable[str]) -> Refusals:
         found = Refusals.among(asked.verdicts(images, utc_now()).values())
     except InvalidInput as error:
         return Refusals(unknown=error.message)
-    return Refusals(found.rejected, f"{found.unknown}; {UNCHECKED}" if found.unknown and asked.trust and not asked.unchecked else "")
+    return Refusals(found.rejected, f"{found.unknown}; {UNCHECKED}" if found.unknown and asked.rules and not asked.unchecked else "")
 
 
 def _rules(path: Path, unchecked: bool) -> tuple[Policy | None, Trust | None]:

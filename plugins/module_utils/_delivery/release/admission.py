@@ -15,11 +15,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ADMITTED, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, labels, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object, pod_of
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 
 POLICY, BINDING = kinds.BY_NAME["ValidatingAdmissionPolicy"], kinds.BY_NAME["ValidatingAdmissionPolicyBinding"]
@@ -71,10 +70,37 @@ def images_in(objects: Iterable[Object]) -> list[str]:
 
 def in_use(client: Client, namespace: str) -> list[str]:
     """Return the images with which controllers may start pods."""
-    controllers = [kinds.DAEMON_SET, kinds.DEPLOYMENT, kinds.REPLICA_SET, kinds.STATEFUL_SET, kinds.CRON_JOB, kinds.JOB]
-    found = [each for objects in client.map(lambda kind: client.find(kind, namespace), controllers) for each in objects]
-    owners = {each["metadata"]["uid"] for each in found}
-    return images_in(each for each in found if not _has_ended(each, owners))
+    return images_in(_at_work(_controllers(client, namespace)))
+
+
+def of_others(client: Client, namespace: str) -> list[str]:
+    """Return the images of workloads that Slipway does not manage, and those that a webhook adds to pods."""
+    controllers = _controllers(client, namespace)
+    foreign = [each for each in _at_work(controllers) if not _is_ours(each)]
+    pods = [each for each in client.find(kinds.POD, namespace) if _is_replaced_if_lost(each)]
+    declared = set(images_in(controllers))
+    injected = [image for image in images_in(pods) if image not in declared]
+    return list(dict.fromkeys([*images_in(foreign), *injected]))
+
+
+def _controllers(client: Client, namespace: str) -> list[Object]:
+    asked = [kinds.DAEMON_SET, kinds.DEPLOYMENT, kinds.REPLICA_SET, kinds.STATEFUL_SET, kinds.CRON_JOB, kinds.JOB]
+    return [each for objects in client.map(lambda kind: client.find(kind, namespace), asked) for each in objects]
+
+
+def _at_work(controllers: Sequence[Object]) -> list[Object]:
+    owners = {each["metadata"]["uid"] for each in controllers}
+    return [each for each in controllers if not _has_ended(each, owners)]
+
+
+def _is_ours(controller: Object) -> bool:
+    """A ReplicaSet or a Job that a controller has made has only the labels of its template."""
+    return any(labels.of(each).get(labels.MANAGED) == "slipway" for each in (controller, pod_of(controller) or {}))
+
+
+def _is_replaced_if_lost(pod: Object) -> bool:
+    has_ended = (pod.get("status") or {}).get("phase") in ("Succeeded", "Failed")
+    return bool(pod["metadata"].get("ownerReferences")) and not (has_ended or pod["metadata"].get("deletionTimestamp"))
 
 
 def _has_ended(live: Object, owners: Container[str]) -> bool:
@@ -109,7 +135,7 @@ def manifests(namespace: str, environment: str, images: Sequence[str]) -> tuple[
             {"expression": "size(variables.refused) == 0", "messageExpression": f"string(variables.refused[0]) + {json.dumps(advice)}", "reason": "Forbidden"}
         ],
     }
-    here = everything | {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: namespace}}}
+    here = everything | {"namespaceSelector": {"matchLabels": {labels.NAMESPACE_NAME: namespace}}}
     binding = {"policyName": name(namespace), "validationActions": ["Deny"], "matchResources": here}
     named = {"name": name(namespace)}
     return (
@@ -128,9 +154,9 @@ def listed(client: Client, namespace: str) -> list[str] | None:
 
 def refused(client: Client, namespace: str, images: Sequence[str]) -> str:
     """Return the first of these images that the policy refuses now, or "". This is a dry run, which needs rights only in the namespace."""
-    labels = {"slipway.platform/probe": "admission"}
-    pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": f"c{number}", "image": image} for number, image in enumerate(images)]}}
-    spec = {"replicas": 0, "selector": {"matchLabels": labels}, "template": pod}
+    marks = {"slipway.platform/probe": "admission"}
+    pod = {"metadata": {"labels": marks}, "spec": {"containers": [{"name": f"c{number}", "image": image} for number, image in enumerate(images)]}}
+    spec = {"replicas": 0, "selector": {"matchLabels": marks}, "template": pod}
     probe = kinds.DEPLOYMENT.manifest("slipway-admission-probe", namespace, spec=spec)
     try:
         client.apply(kinds.DEPLOYMENT, probe, dry_run=True, manager="slipway-probe")

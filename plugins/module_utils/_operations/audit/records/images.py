@@ -128,7 +128,8 @@ def _admission(records: Records) -> Fact:
         return unknown(
             subject, "has a policy for images, but a dry run did not meet it", "ask for the right to patch Deployments; if you have it, run `site.yml`"
         )
-    return failed(subject, "admits images that nobody has verified", "set slipway_admission: {enabled: true}, and run `site.yml`")
+    remedy = "remove slipway_admission.enabled: false, and run `site.yml`"
+    return failed(subject, "admits images that nobody has verified", remedy)
 
 
 def tested(records: Records) -> Iterator[Fact]:

@@ -6,6 +6,7 @@ import json
 import random
 import re
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import error_texts
@@ -112,17 +113,52 @@ def test_with_keys_only_a_signed_digest_is_listed(team, gates, by, admits):
 
 
 @pytest.mark.slow
-def test_the_policy_begins_after_an_unsigned_release_has_ended(team):
+def test_admission_begins_while_an_unsigned_release_runs(team):
     team.policy()
     team.admission = None
-    release(team, 1)
+    release(team, 1, 2)
     team.admission = {"images": [TOOL]}
-    release(team, 1)
-    assert (admitted(team), "admits every image" in team.warnings[-1]) == (None, True)
-    release(team, 2, by="ci")
-    assert admitted(team) == [2]
+    release(team, 2)
+    assert (admitted(team), team.warnings) == ([2], [])
     with pytest.raises(Refused, match="has signed"):
-        team.rollback()
+        release(team, 3)
+    release(team, 3, by="ci")
+    assert admitted(team) == [2, 3]
+    with pytest.raises(Refused, match="has signed"):
+        team.rollback("1")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("damage", [Path.unlink, lambda path: path.write_text("no key")])
+def test_a_key_that_cannot_be_read_admits_nothing(team, damage):
+    team.policy()
+    damage(team.folder / "ada.pub")
+    with pytest.raises(Refused, match="has signed"):
+        release(team, 1, by="ada")
+    release(team, 1, by="ci")
+    damage(team.folder / "ci.pub")
+    with pytest.raises(Refused, match="no public key of the policy can be read"):
+        release(team, 2, by="ci")
+    assert admitted(team) == [1]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["DaemonSet", "Pod"])
+def test_the_first_list_stops_no_pod_of_others(team, kind):
+    spec = {"containers": [{"name": "proxy", "image": "mesh.example.com/proxy:1"}]}
+    metadata = {"name": "other", "ownerReferences": [{"kind": "ReplicaSet", "uid": "1"}]}
+    if kind == "Pod":
+        path, live = "/api/v1/namespaces/hello/pods/other", {"apiVersion": "v1", "spec": spec}
+    else:
+        path = "/apis/apps/v1/namespaces/hello/daemonsets/other"
+        live = {"apiVersion": "apps/v1", "spec": {"template": {"spec": spec}}}
+    team.town.api.put(path, live | {"kind": kind, "metadata": metadata})
+    with pytest.raises(Refused, match=r"could no longer start: mesh\.example\.com/proxy:1"):
+        release(team, 1)
+    assert (admitted(team), team.live("shop")) == (None, None)
+    team.admission["images"].append("mesh.example.com/proxy:1")
+    release(team, 1)
+    assert admitted(team) == [1]
 
 
 @pytest.mark.slow
@@ -204,7 +240,7 @@ def test_after_any_commands_the_list_has_the_kept_releases_and_no_other(team, se
 @pytest.mark.parametrize(
     ("value", "enabled", "mistake"),
     [
-        ({}, False, ""),
+        ({}, True, ""),
         ({"images": [TOOL, "docker.io/istio/proxyv2:1.24"]}, True, ""),
         ({"enabled": "no", "images": None}, False, ""),
         ({"enabled": "perhaps"}, False, "write true or false"),

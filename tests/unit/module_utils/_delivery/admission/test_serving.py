@@ -19,11 +19,15 @@ from support.team import NAMES, PLAIN, Refused, Team
 
 
 @pytest.fixture
-def team(tmp_path, monkeypatch):
+def new(tmp_path, monkeypatch):
     with kube_api.running() as api, registry.serve() as fake, signing.connect(fake) as client:
-        made = Team(tmp_path, Town(api, tmp_path, past_polls=True), fake, client, monkeypatch)
-        made.site()
-        yield made
+        yield Team(tmp_path, Town(api, tmp_path, past_polls=True), fake, client, monkeypatch)
+
+
+@pytest.fixture
+def team(new):
+    new.site()
+    return new
 
 
 @pytest.fixture
@@ -252,3 +256,40 @@ def test_no_sequence_of_commands_opens_a_side_door(promoted, seed):
         # The old version of a rollout gets its users back.
         old = {each for each in before if before[each] > 50 or (before[each] == 50 and each[1] == team.runs(each[0]))}
         assert not {each for each in rejected - old if after.get(each, 0) > before.get(each, 0)}, (step, command)
+
+
+GUARDED = [
+    ("{}", "from: stage"),
+    ("{approvals: {quorum: 1, from: [ada]}}", ""),
+    ("{attestations: [{type: built}]}", ""),
+]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("gates", "more"), GUARDED)
+def test_a_policy_holds_from_the_first_run(new, gates, more):
+    new.policy(gates, more)
+    for purpose in ("keep", "render"):
+        with pytest.raises(Refused, match=r"(?s)by their first promotion.*`checkout_before_promotion: \[prod\]`"):
+            new.site(purpose)
+    with pytest.raises(Refused, match="a checkout needs a bypass"):
+        new.site("checkout")
+    assert new.town.api.writes() == []
+
+
+@pytest.mark.slow
+def test_a_waived_checkout_stays_when_the_waiver_ends(new):
+    new.policy(more="from: stage")
+    new.admission, new.waivers = {"images": []}, {"checkout_before_promotion": ["stage"]}
+    with pytest.raises(Refused, match="first promotion"):
+        new.site()
+    new.waivers = {"checkout_before_promotion": ["prod"]}
+    new.site()
+    new.waivers = {}
+    new.edit(2)
+    new.site()
+    assert new.runs("shop") == 1
+    new.bypass()
+    new.admission = None
+    new.site("checkout")
+    assert new.runs("shop") == 2
