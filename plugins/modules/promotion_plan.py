@@ -106,6 +106,16 @@ options:
   way_back:
     description: For a rollback, RV(slipway.platform.serving_info#module:way_back). The plan's hash covers it.
     type: dict
+  has_backups:
+    description: Whether the environment has backups. If so, a policy with approvals also has the gate C(tried).
+    type: bool
+    default: false
+    version_added: 0.2.0
+  gitops:
+    description: Whether the environment uses GitOps. If so, only a rejection stops a rollback to the previous release.
+    type: bool
+    default: false
+    version_added: 0.2.0
   moving_tags:
     description: Tags that may be moved, as in M(slipway.platform.image_promote).
     type: list

@@ -170,7 +170,7 @@ class Listing:
         if not rules.keys:
             return {image: "no public key of the policy can be read" for image in images if image in built}
         trust = Trust.from_files(rules.keys)
-        wanted = rules.part(signatures.Signatures) or signatures.Signatures(frozenset(rules.keys), 1)
+        wanted = rules.part(signatures.Signatures) or signatures.Signatures(frozenset(rules.keys) - rules.people, 1)
         found: dict[str, str] = {}
         with asked.connect() as connect:
             for image in (each for each in images if each in built):

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import release
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, soak, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, rejected, soak, verified, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     KINDS,
@@ -44,10 +44,12 @@ def evaluate(policy: Policy, candidate: Candidate, facts: Facts, now: datetime) 
         return (deny("policy", "wrong_policy", f"this is the policy of {policy.environment}, not of {candidate.environment}"),)
     now = now.astimezone(UTC)
     record = versions.recorded(candidate, facts, now) if candidate.rollback else None
-    verdicts = _unassigned(facts)
-    for gate, part in policy.parts.items():
-        verdict = gate.judge(part, candidate, facts, now)
-        verdicts.append(_rolled_back(policy, gate, verdict, record) if record else verdict)
+    judged = [(gate, gate.judge(part, candidate, facts, now)) for gate, part in policy.parts.items()]
+    if policy.upstream_name and verified.DEFINITION not in policy.parts:
+        unlisted = verified.Verified(policy.upstream_name, policy.upstream.by)
+        judged += [(verified.DEFINITION, each) for each in verified.failure(unlisted, candidate, facts, now)]
+    verdicts = [*_unassigned(facts), *_vague(policy, candidate)]
+    verdicts += [_rolled_back(policy, gate, verdict, record, facts) if record else verdict for gate, verdict in judged]
     opened = bypass.read(policy.bypass, candidate, facts, now)
     return (*bypass.apply(verdicts, opened), bypass.gate(policy.bypass, candidate, facts, now))
 
@@ -97,8 +99,17 @@ def _unassigned(facts: Facts) -> list[Verdict]:
     return [deny("facts", "unknown", f"{key} could not be read: {why}") for key, why in facts.unknown.items() if key.partition(":")[0] not in KINDS]
 
 
-def _rolled_back(policy: Policy, gate: Gate[Any], verdict: Verdict, record: Fact) -> Verdict:
+def _vague(policy: Policy, candidate: Candidate) -> list[Verdict]:
+    if candidate.rollback or not policy.vague:
+        return []
+    cause = "the policy has keys of people, so it must name the keys that count"
+    return [deny("policy", "no_signers", f"{cause}: write `by: [NAME]` in {', '.join(policy.vague)}")]
+
+
+def _rolled_back(policy: Policy, gate: Gate[Any], verdict: Verdict, record: Fact, facts: Facts) -> Verdict:
     """Open a gate for a rollback to a recorded release, if the release passed it before or the policy skips it."""
+    if facts.undoes_last and verdict.outcome != "allow" and gate not in (rejected.DEFINITION, versions.DEFINITION):
+        return allow(verdict.gate, f"rollback: it is the previous release; otherwise: {verdict.reason}", "rollback")
     skipped = verdict.gate in policy.rollback_skips
     if verdict.outcome == "allow" or not (skipped or verdict.code in gate.passed_before):
         return verdict

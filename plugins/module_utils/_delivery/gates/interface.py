@@ -100,8 +100,14 @@ class Setting:
         return [self.at(*steps, index) for index in range(len(self.at(*steps).value or ()))]
 
     def signers(self, key: str = "by") -> frozenset[str]:
-        """Return the names of the keys that count: all, unless the setting lists some."""
-        return frozenset(self.get(key, self.keys))
+        """Return the names of the keys that count: those that the setting lists, or else all but those of people."""
+        return frozenset(self.get(key, self.keys - self.people))
+
+    @property
+    def people(self) -> frozenset[str]:
+        """The names of those who approve or bypass."""
+        lists = (self.root.at("gates", "approvals"), self.root.at("bypass"))
+        return frozenset(name for each in lists for name in each.get("from", ()))
 
     def period(self, key: str, default: Default) -> timedelta | Default:
         return periods.period(self.get(key)) if self.at(key).given else default

@@ -127,6 +127,7 @@ class Facts:
     ``trials``: those on copies of that environment's data, in the order of their recording.
     ``migrating``: the services whose migration the release would run on existing data; None if that is unknown.
     ``same_schema``: those whose migrations are known to have left the schema of the previous environment as it was.
+    ``undoes_last``: with GitOps, the candidate is the previous release. It returns as a revision would elsewhere.
     """
 
     facts: tuple[Fact, ...] = ()
@@ -141,6 +142,7 @@ class Facts:
     trials: tuple[Fact, ...] = ()
     migrating: frozenset[str] | None = None
     same_schema: frozenset[str] = frozenset()
+    undoes_last: bool = False
 
     def of(self, type_: str, digest: str, environments: Iterable[str] | None = None) -> list[Fact]:
         """Return the facts of a type about a digest, oldest first. Those of the same second keep their order."""

@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, signatures, upstream, versions, vex
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import approvals, rejected, signatures, tried, upstream, versions, vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.bypass import SHUT, Bypass
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Part, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, ENVIRONMENT, NAMES, choices
@@ -70,6 +70,9 @@ class Policy:
 
     ``records``: the keys that are trusted to record deployments and promotions in this environment.
     ``parts``: the gates that apply, in order, with their settings.
+    ``ledger_keys``: those whose lines in its ledger can be read. ``people``: those who approve or bypass.
+    ``vague``: the places that need ``by``, and lack it.
+    ``default_trial``: the setting of the gate ``tried`` if the policy has approvers and does not list that gate.
     """
 
     environment: str
@@ -84,6 +87,17 @@ class Policy:
     rollback_skips: frozenset[str]
     parts: Mapping[Gate[Any], Any]
     warnings: tuple[str, ...] = ()
+    ledger_keys: frozenset[str] = frozenset()
+    people: frozenset[str] = frozenset()
+    vague: tuple[str, ...] = ()
+    default_trial: tried.Tried | None = None
+
+    def with_backups(self) -> Policy:
+        """Return the policy of an environment that has backups. Its approvers then see a trial of each migration."""
+        if self.default_trial is None:
+            return self
+        parts = {**self.parts, tried.DEFINITION: self.default_trial}
+        return replace(self, parts={gate: parts[gate] for gate in GATES if gate in parts})
 
     def part(self, kind: type[Part]) -> Part | None:
         """Return the setting of a gate, by its class; None if the policy has none."""
@@ -103,6 +117,11 @@ class Policy:
         """Return the keys that are trusted to record deployments and promotions in an environment, in its ledger and in statements."""
         known = {self.environment: self.records, self.upstream_name: self.upstream.by}
         return known.get(environment, frozenset(self.keys))
+
+    def ledger_signers(self, environment: str) -> frozenset[str]:
+        """Return the keys with which a ledger opens. Without ``records``, people may have signed lines of this one."""
+        own = self.ledger_keys if environment == self.environment else frozenset()
+        return own | self.recorders(environment)
 
 
 def load(path: Path, keys: bool = True) -> Policy:
@@ -232,6 +251,7 @@ def _policy(document: Document, keys: dict[str, str], prints: dict[str, str], fi
     parts = {gate: gate.read(gate.setting(root)) for gate in GATES if gate.always or gate.setting(root).given}
     bypass = root.at("bypass")
     people, also = frozenset(bypass.get("from", ())), frozenset(bypass.get("also", ()))
+    lacks_trial = approvals.DEFINITION in parts and tried.DEFINITION not in parts
     return Policy(
         environment=data["environment"],
         upstream_name=data.get("from", ""),
@@ -244,4 +264,22 @@ def _policy(document: Document, keys: dict[str, str], prints: dict[str, str], fi
         bypass=Bypass(people, bypass.period("longest", _LONGEST), also),
         rollback_skips=frozenset(root.at("rollback").get("skip", ())),
         parts=parts,
+        ledger_keys=frozenset(root.at("records").get("by", keys)),
+        people=root.people,
+        vague=tuple(_vague(root)),
+        default_trial=tried.DEFINITION.read(tried.DEFINITION.setting(root)) if lacks_trial else None,
     )
+
+
+def _vague(root: Setting) -> Iterator[str]:
+    """Yield the settings whose signers must be named, because any further key could be that of a person, too."""
+    if not root.people or len(root.get("keys").keys() - root.people) == 1:
+        return
+    gates = root.at("gates")
+    listed = [gates.at(name) for name in ("verified", "signatures") if gates.at(name).given]
+    listed += [*gates.entries("attestations"), root.at("records")]
+    if root.get("from") and not gates.at("verified").given:
+        listed.append(gates.at("upstream"))
+    for setting in listed:
+        if not setting.at("by").given:
+            yield "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in setting.path).lstrip(".")

@@ -50,13 +50,17 @@ _CHANGED_SCHEMAS = "changed-schemas"
 
 @dataclass(frozen=True)
 class Tried:
-    """``by``: trusted signers. ``skipped``: services that need no trial. ``approvers``: None if the policy has none."""
+    """``by``: trusted signers. ``skipped``: services that need no trial. ``approvers``: None if the policy has none.
+
+    ``lacks``: the ``PRECONDITIONS`` that the policy does not list, so that no trial can run.
+    """
 
     by: frozenset[str]
     max_age: timedelta = _MAX_AGE
     only_changed_schemas: bool = False
     skipped: frozenset[str] = frozenset()
     approvers: approvals.Approvals | None = None
+    lacks: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -97,6 +101,9 @@ def gate(part: Tried, candidate: Candidate, facts: Facts, now: datetime) -> Verd
         return exempt
     if why := facts.why_unknown(TRIALS, candidate.environment):
         return unknown(GATE, f"the migrations and trials of {candidate.environment}", why)
+    if part.lacks:
+        remedy = f"add these to the policy, or write `tried: {{skip: [{candidate.service}]}}`"
+        return deny(GATE, "no_trial", f"a trial of its migration needs the gates {names(part.lacks)}: {remedy}")
     trials = list(_trials_of(candidate, facts.trials))
     # A failure counts whoever has recorded it: it can only close the gate.
     counted = [(fact, found) for fact, found in trials if found.failure or _is_trusted(part, fact, now)]
@@ -192,13 +199,17 @@ def _read(setting: Setting) -> Tried:
         only_changed_schemas=setting.get("only") == _CHANGED_SCHEMAS,
         skipped=frozenset(setting.get("skip", ())),
         approvers=approvals.DEFINITION.part(setting),
+        lacks=_lacking(setting),
     )
 
 
+def _lacking(setting: Setting) -> tuple[str, ...]:
+    return tuple(name for name in PRECONDITIONS if not setting.root.at("gates", name).given)
+
+
 def _check(setting: Setting) -> Iterator[Problem]:
-    for name in PRECONDITIONS:
-        if not setting.root.at("gates", name).given:
-            yield setting.wrong_key(f"runs a candidate on real data, so it needs the gate `{name}`", "add that gate")
+    for name in () if setting.at("skip").given else _lacking(setting):
+        yield setting.wrong_key(f"runs a candidate on real data, so it needs the gate `{name}`", "add that gate")
 
 
 _FIELDS = {

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_upstream
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     LOOK_BEFORE,
@@ -67,11 +67,17 @@ def _seen(environment: str, digest: str, facts: Facts, now: datetime) -> str:
     return f"ran in {environment}{version} until {past(stay.until)}{'' if stay.gone else ', at least'}"
 
 
+def _read(setting: Setting) -> Upstream:
+    """The previous environment signs its deployments and its verifications with the same key."""
+    verifiers = setting.root.at("gates", "verified").signers()
+    return Upstream(setting.root.get("from", ""), frozenset(setting.get("by", verifiers)))
+
+
 DEFINITION = Gate(
     GATE,
     schema=mapping({"by": NAMES}),
     check=check_upstream,
-    read=lambda setting: Upstream(setting.root.get("from", ""), setting.signers()),
+    read=_read,
     judge=gate,
     awaited=("skipped",),
     passed_before=("skipped",),

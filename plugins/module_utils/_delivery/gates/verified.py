@@ -87,6 +87,12 @@ def judge(part: Verified, found: Standing, digest: str, now: datetime, name: str
     return allow_within(coverage(found.last), name, f"verified {when}")
 
 
+def failure(part: Verified, candidate: Candidate, facts: Facts, now: datetime) -> list[Verdict]:
+    """Return the denial of a digest whose last verification has failed. It also holds in a policy without this gate."""
+    found = standing(part, candidate.digest, facts, now)
+    return [judge(part, found, candidate.digest, now)] if found.last and not found.since else []
+
+
 def coverage(fact: Fact) -> Coverage:
     """Verifications of earlier releases name nothing."""
     return Coverage.of(*(fact.predicate.get("examined") or ()), without=fact.predicate.get("unexamined") or ())

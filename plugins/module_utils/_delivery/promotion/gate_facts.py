@@ -63,7 +63,7 @@ def gather(
         others = pool.map(lambda each: _read(each, places, trust, of_others, candidate.upstream), rivals)
         read |= zip(rivals, others, strict=True)
     facts, ignored = _trusted([fact for one in read.values() for fact in one.facts], policy)
-    facts = _with_records(repeats.with_earlier_deployments(facts), looked, candidate.service)
+    facts = _with_records(repeats.with_earlier_deployments(facts), looked, candidate.service, policy)
     for one in read.values():
         unknown |= one.unknown
         ignored += one.ignored
@@ -106,9 +106,10 @@ def _trusted(said: Sequence[Fact], policy: Policy) -> tuple[list[Fact], list[str
     return facts, ignored
 
 
-def _with_records(facts: Sequence[Fact], looked: Sequence[Environment], service: str) -> list[Fact]:
+def _with_records(facts: Sequence[Fact], looked: Sequence[Environment], service: str, policy: Policy) -> list[Fact]:
     """Add the records of the ledgers. They replace their copies at the images, whose times are less reliable."""
-    recorded = [fact for each in looked for fact in environments.of_service(each.records, service)]
+    lines = [fact for each in looked for fact in environments.of_service(each.records, service)]
+    recorded, _ = _trusted(lines, policy)
     known = [(fact.digest, fact.predicate) for fact in recorded]
     return [fact for fact in facts if (fact.digest, fact.predicate) not in known] + recorded
 

@@ -50,7 +50,7 @@ def trust(params: Mapping[str, Any], environment: str) -> Trust:
     files: dict[str, Path] = {}
     if params["policy"]:
         given = policy.load(Path(params["policy"]))
-        files |= {name: Path(path) for name, path in given.keys.items() if name in given.recorders(environment)}
+        files |= {name: Path(path) for name, path in given.keys.items() if name in given.ledger_signers(environment)}
     for name, path in params["keys"].items():
         if not isinstance(path, str) or not path:
             raise InvalidInput(f"keys, {name}: write the path of a PEM file with the public key")
@@ -114,6 +114,7 @@ def plan_request(params: Mapping[str, Any], carry: prepare.Carry, entries: Seque
     request = replace(request, sent=params.get("sent"), descriptions=params.get("descriptions"), way_back=params.get("way_back") or None)
     request = replace(request, asks_gates=params.get("ask_gates", True))
     request = replace(request, architectures=params.get("architectures") or (), psql=params.get("psql") or {})
+    request = replace(request, has_backups=bool(params.get("has_backups")), gitops=bool(params.get("gitops")))
     tags = [tag for one in services for tag in one.tags]
     kept = waiting.find(entries, {one.name: one.source for one in services}, tags, any(one.rollback for one in services))
     return replace(

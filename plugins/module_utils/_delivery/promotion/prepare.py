@@ -34,6 +34,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gate_facts import Gathered, ImageRepository, gather, version_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Provisions, Saved, State, document, parse, verify
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.record import check_signer
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.way_back import is_recent
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
@@ -67,6 +68,7 @@ class Request:
     ``sent``: the manifests of the last release and of this one. With them, ``manifests`` is the diff of a dry run, and no part of a new plan.
     ``descriptions``: by service, the ``description`` that the caller releases, and the ``digest`` for which it chose that; None if it does not tell.
     ``store``: returns the environment's documents, which have its drills; None without a cluster.
+    ``has_backups``: a migration can be tried on a copy. ``gitops``: the environment has no revisions to return to.
     """
 
     environment: str
@@ -91,6 +93,8 @@ class Request:
     asks_gates: bool = True
     architectures: Sequence[str] = ()
     psql: Mapping[str, Any] = field(default_factory=dict)
+    has_backups: bool = False
+    gitops: bool = False
 
 
 @dataclass(frozen=True)
@@ -144,6 +148,8 @@ class _Judged:
 def prepare(request: Request, connect: Connect, now: datetime) -> Prepared:
     """Read everything, make the plan and evaluate it, without writing. Invalid input is rejected before a registry is contacted."""
     policy = load(request.policy)
+    if request.has_backups:
+        policy = policy.with_backups()
     return replace(_prepare(request, policy, connect, now), warnings=list(policy.warnings))
 
 
@@ -222,7 +228,7 @@ def _look(request: Request, policy: Policy, trust: Trust) -> dict[str, Environme
     sources = list(request.sources)
     if policy.upstream_name and all(source.name != policy.upstream_name for source in sources):
         sources.append(Source(policy.upstream_name))
-    return {source.name: environments.look(source, trust.only(policy.recorders(source.name))) for source in sources}
+    return {source.name: environments.look(source, trust.only(policy.ledger_signers(source.name))) for source in sources}
 
 
 def _verdicts(judged: Sequence[_Judged], refused: Verdicts, in_pipeline: bool) -> Verdicts:
@@ -477,6 +483,9 @@ def _judge(
     facts = data_facts.added_to(found.facts, drilled)
     if request.descriptions is not None and not change.rollback:
         facts = described.about(policy, facts, change.digest, change.description)
+    if request.gitops and change.rollback:
+        records = next(each for each in looked if each.name == plan.environment).records.records
+        facts = replace(facts, undoes_last=is_recent(records, change.service, change.version, change.digest))
     facts = _with_hearing(request, policy, candidate, facts, now)
     verdicts = evaluate(policy, candidate, facts, now)
     opens = forecast(policy, candidate, facts, now, verdicts)

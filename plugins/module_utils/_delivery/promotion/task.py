@@ -136,7 +136,7 @@ def promotion_verdict(
 ) -> last_verdict.Result:
     rules, environment = policy.load(Path(params["policy"])), params["environment"]
     trust = Trust.from_files(rules.keys)
-    records = ledger.verify(Path(params["ledger"]), trust.only(rules.recorders(environment)), environment).records
+    records = ledger.verify(Path(params["ledger"]), trust.only(rules.ledger_signers(environment)), environment).records
     digests = {service: image.partition("@")[2] for service, image in params["images"].items()}
     with Registries(access(params)) as connect:
 
@@ -279,7 +279,8 @@ def promotion_trial(
         raise InvalidInput("store names no cluster: set its kubeconfig, because the cluster keeps the plans")
     kept, reached = waiting.Waiting(store, params["namespace"], check_mode), access(params)
     with Registries(reached) as connect:
-        trials = trial_on_copy.Trials(kept, policy.load(Path(params["policy"])), connect, utc_now())
+        rules = policy.load(Path(params["policy"])).with_backups()
+        trials = trial_on_copy.Trials(kept, rules, connect, utc_now())
         if params["outcome"] is None:
             done = trials.admit(params["version"], params["service"], reached)
         else:

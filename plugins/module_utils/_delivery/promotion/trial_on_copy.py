@@ -55,9 +55,13 @@ class Trials:
 
     def admit(self, version: str, service: str, access: Access) -> Result:
         """Choose the services to try, and give the environment's registry the images, without a version's tag."""
-        if self.policy.part(tried.Tried) is None:
+        part = self.policy.part(tried.Tried)
+        if part is None:
             lacks = f"the policy of {self.policy.environment} has no gate `tried`, which admits candidates to its data"
             raise InvalidInput(f"{lacks}: add `tried: {{}}` to its gates, or leave out the version")
+        if part.lacks:
+            rule = "only signed and verified images get near the data"
+            raise InvalidInput(f"{rule}: add the gates {', '.join(part.lacks)} to the policy, or leave out the version")
         saved = self._waiting_plan(version, service)
         plan, verdicts = saved.plan, self._verdicts(saved)
         _refuse_distrusted(verdicts)

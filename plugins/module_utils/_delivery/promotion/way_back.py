@@ -79,3 +79,9 @@ def never_recorded(records: Sequence[Record], version: str, service: str) -> Not
 
 def _together(records: Sequence[Record], last: Record) -> set[str]:
     return {each.service for each in records if each.statement.predicate["plan"] == last.statement.predicate["plan"]}
+
+
+def is_recent(records: Sequence[Record], service: str, version: str, digest: str) -> bool:
+    """Tell whether this is the last recorded release of a service, or the one before it."""
+    newest_first = [(each.release["version"], each.digest) for each in reversed(records) if each.service == service]
+    return (version, digest) in list(dict.fromkeys(newest_first))[:2]

@@ -72,6 +72,12 @@ def of_needs(route: Route, environment: str, needs: Needs) -> Iterator[Problem]:
         yield Problem(environment, f"{environment}: {first_line}", more_lines)
 
 
+def of_policies(hops: Sequence[Hop]) -> Iterator[Problem]:
+    for hop in (each for each in hops if each.policy.vague):
+        cause = f"The policy of {hop.target.name} has keys of people, and does not name the keys that count."
+        yield Problem(hop.target.name, cause, f"Write `by: [NAME]` in {', '.join(hop.policy.vague)}.")
+
+
 def of_tests(route: Route, hops: Sequence[Hop], untested: Collection[str]) -> Iterator[Problem]:
     """Name the first policy that asks for tests which no build will sign, and nobody else has signed."""
     for hop in hops:

@@ -168,6 +168,8 @@ class Promotion:
             "moving_tags": settings.moving_tags,
             "architectures": architecture.of_nodes(environment),
             "psql": environment.results.of("postgres").get("psql", {}),
+            "has_backups": bool(environment.settings.slipway_backups),
+            "gitops": self._pulls,
             "descriptions": environment.kept["requested"],
             "way_back": environment.kept["way_back"],
             "named": request.named(),

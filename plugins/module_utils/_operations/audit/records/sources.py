@@ -102,7 +102,7 @@ class Records:
 
     @cached_property
     def promotions(self) -> tuple[ledger.Record, ...]:
-        found = ledger.verify(Path(self.given["ledger"]), self.trust.only(self.policy.records if self.policy else ()), self.name)
+        found = ledger.verify(Path(self.given["ledger"]), self.trust.only(self.policy.ledger_keys if self.policy else ()), self.name)
         if problem := self.given["ledger_problem"] or found.problem:
             raise Conflict(f"the ledger can't be trusted: {problem}", fix="see docs/deliver/promotion.md")
         return found.records

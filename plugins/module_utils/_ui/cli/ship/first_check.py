@@ -79,6 +79,7 @@ class FirstCheck:
         for name, own in known.items():
             every += obstacles.of_needs(route, name, own)
         every += obstacles.of_checkout(checkout.changes())
+        every += obstacles.of_policies(hops)
         every += obstacles.of_tests(route, hops, self.untested)
         if not self.options.replace:
             again = self.options.command(route)

@@ -100,7 +100,16 @@ def test_an_image_stays_while_a_workload_uses_it_but_enters_by_no_workload(team)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("gates", "by", "admits"), [("{}", "", False), ("{}", "eve", False), ("{}", "ada", True), ("{signatures: {by: [ci]}}", "ada", False)])
+@pytest.mark.parametrize(
+    ("gates", "by", "admits"),
+    [
+        ("{}", "", False),
+        ("{}", "eve", False),
+        ("{}", "ada", False),
+        ("{}", "ci", True),
+        ("{signatures: {by: [ci]}}", "ada", False),
+    ],
+)
 def test_with_keys_only_a_signed_digest_is_listed(team, gates, by, admits):
     team.policy(gates)
     release(team, 1, by="ci")
@@ -131,7 +140,7 @@ def test_admission_begins_while_an_unsigned_release_runs(team):
 @pytest.mark.slow
 @pytest.mark.parametrize("damage", [Path.unlink, lambda path: path.write_text("no key")])
 def test_a_key_that_cannot_be_read_admits_nothing(team, damage):
-    team.policy()
+    team.policy("{signatures: {by: [ci, ada]}}")
     damage(team.folder / "ada.pub")
     with pytest.raises(Refused, match="has signed"):
         release(team, 1, by="ada")
