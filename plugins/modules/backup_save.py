@@ -29,6 +29,12 @@ options:
       - Without a pending migration, it does nothing.
     type: list
     elements: dict
+  tree:
+    description:
+      - With O(release) and GitOps, the environment's folder in the repository.
+      - A migration is then pending if these files lack it.
+    type: path
+    version_added: 0.2.0
   migrate_again:
     description: With O(release), the services whose migration runs, also if it has completed before.
     type: list

@@ -16,7 +16,8 @@ description:
     namespace's own objects are then in C(<environment>/_admin), which only administrators should be able to change.
   - The same manifests always give the same files. A file is only written if it changes, and removed if no manifest is left for it.
   - Never replaces or removes a file that it did not write. The first line of its own files says so.
-  - Refuses Secrets, and texts in the form of a credential. C(SECRETS.md) lists the names and keys of the Secrets that the manifests refer to.
+  - Refuses Secrets, encrypted values, and texts with the form or the name of a credential.
+  - C(SECRETS.md) lists the names and keys of the Secrets that the manifests refer to.
   - This is an action plugin. It runs on the controller.
 options:
   tree:
@@ -103,7 +104,9 @@ options:
     elements: str
     default: []
   services:
-    description: Services as M(slipway.platform.score_info) returns them. Each of their guards that files can't carry, such as a canary, gives a warning.
+    description:
+      - Services as M(slipway.platform.score_info) returns them.
+      - The task fails for each guard that files can't carry, such as a canary, unless C(slipway_waivers) names it.
     type: dict
     default: {}
     version_added: 0.1.0
@@ -159,8 +162,16 @@ options:
       kubeconfig:
         description: The cluster, which the module prepares before a service comes to Flagger or leaves it. Without it, no service can leave.
         type: path
+  has_run:
+    description: Whether this release has run in the environment before, as in a rollback. It then needs no guards.
+    type: bool
+    default: false
+    version_added: 0.2.0
   encrypted:
-    description: Values that the inventory encrypts. The task fails if a manifest has one.
+    description:
+      - Values that no file may have.
+      - The task adds those that come from ansible-vault in the services, resources, charts and patches of the
+        inventory or of the role release.
     type: list
     elements: str
     default: []

@@ -190,7 +190,7 @@ class _Files:
         return next((str(place) for place in places if os.path.lexists(place)), path)
 
     def decrypted(self, path: str, name: str) -> str:
-        if not _is_encrypted(Path(path)):
+        if not is_encrypted(Path(path)):
             return path
         try:
             copy: str = self._loader.get_real_file(str(Path(path).absolute()))
@@ -212,7 +212,7 @@ class _Files:
         return path
 
 
-def _is_encrypted(path: Path) -> bool:
+def is_encrypted(path: Path) -> bool:
     """A pipe must stay unread, and the module reports a file that it can't read."""
     try:
         if not path.is_file():

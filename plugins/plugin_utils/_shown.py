@@ -64,8 +64,8 @@ class Shown:
         if encrypted := ciphertext(value):
             return f"(encrypted, {_short(encrypted)})"  # salted, so its digest tells nothing about the value
         if is_plain(self.variables, value, above):
-            return _without_credentials(self.evaluate(value) if _names(value) is not None else value, key)
-        used = [name for name in _names(value) or () if name in self.variables and name not in above and not _OF_THE_RUN.fullmatch(name)]
+            return _without_credentials(self.evaluate(value) if names_in(value) is not None else value, key)
+        used = [name for name in names_in(value) or () if name in self.variables and name not in above and not _OF_THE_RUN.fullmatch(name)]
         inputs = {name: self._shown(self.variables[name], key if _CONFIDENTIAL.search(key) else name, (*above, name)) for name in used}
         if inputs and _REFERENCE.fullmatch(value):
             return inputs[used[0]]
@@ -78,7 +78,7 @@ def is_plain(variables: Mapping[str, Any], value: Any, above: tuple[str, ...]) -
         return all(is_plain(variables, item, above) for item in (value.values() if isinstance(value, Mapping) else value))
     if ciphertext(value):
         return False
-    names = _names(value) or ()
+    names = names_in(value) or ()
     if any(name in above or is_of_the_run(name) or is_confidential(name) for name in names):
         return False
     return all(is_plain(variables, variables.get(name), (*above, name)) for name in names)
@@ -111,7 +111,7 @@ def unchecked(variables: Mapping[str, Any], others: Sequence[Problem]) -> Iterat
     yield Problem("ansible-core", cause, _ADVICE, Severity.WARNING, separator="; ")
 
 
-def _names(value: Any) -> list[str] | None:
+def names_in(value: Any) -> list[str] | None:
     """Return the names that a template uses; None if the value is no template."""
     if not isinstance(value, str) or not _TEMPLATE.search(value):
         return None
@@ -152,12 +152,3 @@ def _encrypted_file(path: str) -> str:
 def _short(text: str) -> str:
     # Without white space, which differs with the line ends of a checkout.
     return hashlib.sha256("".join(text.split()).encode()).hexdigest()[:16]
-
-
-def encrypted_texts(value: Any) -> Iterator[str]:
-    """Yield the texts inside a value that are encrypted by themselves."""
-    if isinstance(value, Mapping | list):
-        for inner in value.values() if isinstance(value, Mapping) else value:
-            yield from encrypted_texts(inner)
-    elif VaultHelper.get_ciphertext(value, with_tags=False):
-        yield str(value)

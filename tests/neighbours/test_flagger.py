@@ -44,7 +44,9 @@ class Team:
             HELLO | {"source": self._source(HELLO, hello), "variables": {"HELLO_GREETING": greeting}},
             HERALD | {"source": self._source(HERALD, herald, PLANTED * planted), "variables": variables},
         ]
-        return self.flux.settings(*self.charts * on, **({"rollouts": "flagger"} if on else {})) | {"slipway_services": services}
+        waived = {} if on else {name: ["hello", "herald"] for name in ("gitops_without_rollout", "gitops_without_smoke")}
+        tree = self.flux.settings(*self.charts * on, **({"rollouts": "flagger"} if on else {}))
+        return tree | {"slipway_services": services, "slipway_waivers": waived}
 
     def _source(self, service, more, last_lines: str = "") -> str:
         folder = shutil.copytree(CHECKOUT / service["source"], self.folder / service["name"], dirs_exist_ok=True)
@@ -135,8 +137,7 @@ def _remove_flagger(world) -> None:
 
 
 def test_running_services_change_over_without_losing_a_request_or_a_pod(world, team):
-    shown = team.commit("site.yml", "--tags", "charts,release", **team.settings(on=False))
-    assert "ignores rollout.strategy: canary" in " ".join(shown.split())
+    team.commit("site.yml", "--tags", "charts,release", **team.settings(on=False))
     team.flux.arrived()
     with team.losing_nothing("hello"), team.losing_nothing("herald"):
         shown = team.commit("site.yml", "--tags", "charts,release", **team.settings())

@@ -90,6 +90,7 @@ class Environment:
             **dict.fromkeys(("postgres_provider", "redis_provider", "secrets_provider", "ingress_provider"), "local"),
             "promotion_policy": str(self.folder / "policy.yml"),
             "path": str(self.clone),
+            "slipway_waivers": {"unverified_spec": ["hello", "herald"]},  # only the ledger is here
             "slipway_tree": {"controller": "argocd", "repository": "https://git.example.com/cluster-config", "project": "shop"},
         }
         wanted = {name: value for name, value in (settings | given).items() if value is not None}
@@ -121,7 +122,8 @@ def test_a_release_is_a_commit_with_what_it_changes(tmp_path: Path) -> None:
     before, after = (str(Digest.of(f"hello {version}".encode())) for version in ("v1.3.0", "v1.4.0"))
     lines = [line for line in stage.commit().splitlines() if re.match(r"[-+] ", line)]
     removed, added = ([line[1:].strip() for line in lines if line[0] == sign] for sign in "-+")
-    assert len(removed) == len(added) == 6, "image and digest of the Deployment and of the Job, the version, and the name of the Job"
+    assert len(removed) == len(added) == 7, "image and digest of Deployment and Job, version, hash, and the Job's name"
+    removed, added = ([line for line in side if "manifests-hash" not in line] for side in (removed, added))
     assert [line.replace(before, after).replace("v1.3.0", "v1.4.0") for line in removed if "migrate" not in line] == [
         line for line in added if "migrate" not in line
     ]
@@ -137,12 +139,12 @@ def test_a_value_that_the_inventory_encrypts_is_not_written(tmp_path: Path) -> N
     (tmp_path / "services.yml").write_text(json.dumps({"slipway_services": services}))
     files = [argument for name in ("vault.yml", "services.yml") for argument in ("-e", f"@{tmp_path / name}")]
     done = stage.render(*files, "--vault-password-file", str(tmp_path / "password"), slipway_services=None)
-    assert (done.returncode, "TOKEN: the variables of a service are written as plain text" in done.stdout) == (2, True), done.stdout
+    assert (done.returncode, "that the inventory encrypts in data.TOKEN" in done.stdout) == (2, True), done.stdout
     chart = {"name": "mail", "chart": "oci://example.org/mail", "version": "1.0.0", "values": {"relay": "{{ token }}"}}
     (tmp_path / "services.yml").write_text(json.dumps({"slipway_charts": [chart]}))
     tree = {"path": str(stage.clone), "controller": "flux", "charts": True}
     done = stage.render(*files, "--vault-password-file", str(tmp_path / "password"), slipway_tree=tree)
-    assert (done.returncode, "the chart mail has one in values.relay" in done.stdout) == (2, True), done.stdout
+    assert (done.returncode, "the inventory encrypts in values.relay" in done.stdout) == (2, True), done.stdout
     assert [path.name for path in stage.clone.iterdir()] == [".git"]
 
 
@@ -165,3 +167,49 @@ def test_without_a_record_of_a_service_nothing_is_written(tmp_path: Path) -> Non
     assert done.returncode == 2
     assert "herald was never released in stage" in done.stdout
     assert [path.name for path in stage.clone.iterdir()] == [".git"]
+
+
+def test_a_promoted_image_gets_no_spec_of_the_checkout(tmp_path: Path) -> None:
+    stage = Environment(tmp_path)
+    stage.promote(hello="v1.3.0", herald="v1.3.0")
+    done = stage.render(slipway_waivers={"unverified_spec": ["hello"]})
+    assert (done.returncode, "has not kept the promoted score.yaml of herald" in done.stdout) == (2, True), done.stdout
+    assert [path.name for path in stage.clone.iterdir()] == [".git"]
+
+
+DERIVED = {
+    "WHOLE": "{{ vault_licence }}",
+    "THROUGH": "{{ licence }}",
+    "ENCODED": "{{ vault_licence | b64encode }}",
+    "JOINED": "{{ 'a' ~ vault_pin }}",
+    "FIELD": "{{ (vault_json | from_json).inner }}",
+    "BY_NAME": "{{ lookup('vars', 'vault_licence') | upper }}",
+    "OF_HOST": "{{ hostvars.localhost.vault_licence | reverse }}",
+    "FILE": "{{ lookup('file', folder ~ '/licence.txt') }}",
+    "TEMPLATE": "{{ lookup('template', folder ~ '/licence.j2') }}",
+}
+
+
+def test_nothing_that_is_made_of_an_encrypted_file_is_written(tmp_path: Path) -> None:
+    stage = Environment(tmp_path)
+    stage.promote(hello="v1.3.0", herald="v1.3.0")
+    vault = {"vault_licence": "licence-4711", "vault_pin": 815, "vault_json": '{"inner": "deep"}', "vault_user": "hello"}
+    plain = {"COLOUR": "{{ mixed.colour }}", "SIZE": "{{ 'large' }}"}
+    hello = {"name": "hello", "source": "examples/hello", "variables": DERIVED | plain}
+    variables = {
+        "folder": str(tmp_path),
+        "licence": "{{ vault_licence }}!",
+        "mixed": {"colour": "blue", "pin": "{{ vault_pin }}"},
+        "slipway_services": [hello, {"name": "herald", "source": "examples/herald"}],
+    }
+    texts = {"vault.yml": json.dumps(vault), "plain.yml": json.dumps(variables), "password": "pass"}
+    texts |= {"licence.txt": "from-a-file\n", "licence.j2": "is {{ vault_licence }}"}
+    for name, text in texts.items():
+        (tmp_path / name).write_text(text)
+    password = ("--vault-password-file", str(tmp_path / "password"))
+    encrypt = [Path(sys.prefix, "bin/ansible-vault"), "encrypt", *password, "vault.yml", "licence.txt"]
+    subprocess.run(encrypt, cwd=tmp_path, capture_output=True, check=True, stdin=subprocess.DEVNULL)
+    files = [f"--extra-vars=@{tmp_path / name}" for name in ("vault.yml", "plain.yml")]
+    done = stage.render(*files, *password, slipway_services=None)
+    assert set(re.findall(r"inventory encrypts in (\S+?):", done.stdout)) == {f"data.{name}" for name in DERIVED}, done.stdout
+    assert ("licence-4711" in done.stdout, [path.name for path in stage.clone.iterdir()]) == (False, [".git"])

@@ -14,9 +14,12 @@
     site: "{{ release_backups }}"
     release: "{{ __release_rendered.definitions }}"
     migrate_again: "{{ release_migrate_again }}"
+    tree: "{{ [release_tree.path, release_environment] | path_join if release_tree.path | default('') else omit }}"
   vars: {__slipway_doing: saving the data}
   register: __release_saved
-  when: release_backups | length > 0 and release_tree | length == 0 and __release_rendered.definitions is defined
+  when:
+    - release_backups | length > 0 and __release_rendered.definitions is defined
+    - release_scope.purpose | default('') != 'render'
 
 # Before the release, so that an interrupted run leaves no claim that an image runs.
 - name: Ensure that the soaks of the images to be replaced stop

@@ -6,15 +6,6 @@
       and the controller starts it again (docs/deliver/gitops.md)
   when: release_migrate_again | length > 0
 
-# Variables of a service become ConfigMaps, which everybody who reads the repository can read.
-- name: Check that no variable of a service is encrypted in the inventory
-  ansible.builtin.assert:
-    that: __release_vaulted | length == 0
-    fail_msg: >-
-      {{ __release_vaulted | join(', ') }}: the variables of a service are written as plain text, but the inventory encrypts this value; give it to the service
-      as a resource of type secret (docs/services/score.md)
-    quiet: true
-
 - name: Read the guards of the services
   slipway.platform.score_info:
     services: "{{ release_services }}"
@@ -35,5 +26,5 @@
     delivered: "{{ release_secrets | map(attribute='secret') | unique | list }}"
     services: "{{ __release_described.services }}"
     flagger: "{{ release_flagger | combine({'at_once': release_rollout == 'full'}) }}"
-    encrypted: "{{ __release_outputs | select('ansible.builtin.vault_encrypted') | list }}"
+    has_run: "{{ release_definitions | length > 0 or release_scope.promotion.rollback | default(false) }}"
   register: __release

@@ -21,10 +21,6 @@ __release_ask:
   undo: "{{ release_undo }}"
   links: "{{ release_links }}"
 
-__release_variables: "{{ release_services | map(attribute='variables', default={}) | map('dict2items') | flatten }}"
-__release_outputs: "{{ release_resources | map(attribute='outputs', default={}) | select | map('dict2items') | flatten | map(attribute='value') }}"
-__release_vaulted: "{{ __release_variables | selectattr('value', 'ansible.builtin.vault_encrypted') | map(attribute='key') | list }}"
-
 __release_secret_files:
   - name: "{{ __release_pull_secret }}"
     type: kubernetes.io/dockerconfigjson

@@ -1,25 +1,21 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find credentials in manifests, and keep them out of a repository. Messages name their places, never their values."""
+"""Find credentials in manifests and in the addresses of repositories."""
 
 from __future__ import annotations
 
 import base64
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._base.detector import Level
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
 _ADDRESS = re.compile(r"(?P<scheme>[A-Za-z][\w+]*://)(?:(?P<login>.*)@)?(?P<place>[^?#]*)(?:[?#].*)?", re.DOTALL)
 _NAMES_IN_ADDRESSES = ("dev.azure.com/", "bitbucket.org/")  # the addresses that they show have the name of an account
 _OWN_ANNOTATIONS = "slipway.platform/"  # they pair the names of Secrets with versions
-_DISTINCT = 8  # a shorter text may well be part of another by chance
-_ADVICE = "give it to the service as a secret (docs/services/configuration.md, slipway_secrets)"
 
 
 def without_login(repository: str) -> str:
@@ -69,30 +65,6 @@ def find(value: Any, path: tuple[str, ...] = (), name: str = "") -> Iterator[Fou
             yield Found(path, "", "", level)
 
 
-def check(manifests: Sequence[Object], encrypted: Sequence[str]) -> list[str]:
-    """Raise ``InvalidInput`` for all texts that are credentials by their form, or ``encrypted``. Return warnings for those that only have the name of one."""
-    refused, warnings = [], []
-    for manifest in manifests:
-        owner = f"{manifest['kind']} {manifest['metadata']['name']}"
-        found = {each.path: each for each in find(manifest)}
-        sure = dict.fromkeys(_encrypted(manifest, encrypted), "a value that the inventory encrypts")
-        sure |= {path: each.shape for path, each in found.items() if each.shape}
-        refused += [f"{owner} has {kind} in {'.'.join(path)}" for path, kind in sure.items()]
-        for place in (".".join(path) for path in found if path not in sure):
-            text = f"{owner} may have a credential in {place}, which is written to the repository"
-            warnings.append(f"{text}; if so, {_ADVICE}")
-    if refused:
-        raise InvalidInput(f"a repository must hold no credential, but {'; '.join(refused)}: {_ADVICE}")
-    return warnings
-
-
-def _encrypted(manifest: Object, encrypted: Sequence[str]) -> Iterator[tuple[str, ...]]:
-    for path, text in texts(manifest, ()):
-        whole = path[0] == "data" and text and text in encrypted
-        if whole or any(value in text for value in encrypted if len(value) >= _DISTINCT):
-            yield path
-
-
 def hidden(text: str) -> str:
     """Return the text without credentials, for the differences to a file that an earlier version wrote."""
     text = re.sub(r"(?<=repoURL: )(['\"]?)(\S+)", lambda found: found[0] if without_login(found[2]) == found[2] else "(hidden)", text)
@@ -102,12 +74,14 @@ def hidden(text: str) -> str:
 
 
 def texts(value: Any, path: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
-    """Yield each text in a value, with the keys that lead to it."""
+    """Yield each text and number in a value, with the keys that lead to it."""
     if isinstance(value, Mapping | list):
         for key, inner in value.items() if isinstance(value, Mapping) else enumerate(value):
             yield from texts(inner, (*path, str(key)))
     elif isinstance(value, str):
         yield path, _decoded(value, path)
+    elif isinstance(value, int | float) and not isinstance(value, bool):
+        yield path, str(value)
 
 
 def _decoded(value: str, path: tuple[str, ...]) -> str:

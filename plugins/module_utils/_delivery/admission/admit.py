@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import Enum, auto
+from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, Rejected, Unreachable
@@ -21,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.clone import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Description
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Refusals, gaining, images_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry, Served, shape, versions
@@ -81,6 +83,7 @@ class Admission:
             raise Conflict(f"{state.scope['ledger']}, line {state.records.line}: {state.records.problem}; so the current release is unknown")
         descriptions = {each.name: _described(each, definitions) for each in listed}
         served, new = state.served(descriptions), versions(definitions)
+        self._refuse_reverted(new)
         entries = {each.name: _entry(each, new[each.name], descriptions[each.name], definitions, imported) for each in listed}
         if promotes:
             entries = self._promoted(entries, served, definitions)
@@ -104,6 +107,26 @@ class Admission:
             f"  To promote them: {ship_command(environment, 'v1.0.0')}\n"
             f"  A checkout would pass no gate; {waivers.of_task().advice(CHECKOUT, environment)}"
         )
+
+    def _refuse_reverted(self, new: Mapping[str, Served]) -> None:
+        """A person has taken a version away with ``git revert``. Only a promotion or a rollback brings it back."""
+        state = self._state
+        if not state.scope["tree"]:
+            return
+        written = versions(state.present)
+        changing = [name for name in sorted(new.keys() & written.keys()) if new[name].image != written[name].image]
+        if self._purpose == "promote":
+            promotion = Promotion.of(state.scope["promotion"])
+            changing = [name for name in changing if not (promotion.back or promotion.covers(name))]
+        clone = Clone.at(Path(state.scope["tree"], state.environment)) if changing else None
+        for name in changing:
+            if clone and (revert := clone.revert_of(name, new[name].image)):
+                back = self._started.command("promote", rollback=True, version=written[name].tag, service=name)
+                remedy = f"Record the way back: {back}" if state.promoted else "Release a corrected version."
+                raise Conflict(
+                    f"nothing was written, because the commit {revert.id[:12]} has reverted {name} {new[name].tag}, "
+                    f"and this run would bring it back.\n  {remedy}\n  To have it back, revert that commit."
+                )
 
     # -- rejections
 

@@ -15,11 +15,10 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.declaration import CHECKOUT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import folder
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger, options, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.bundle import Bundle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
@@ -81,11 +80,7 @@ class ReleaseState:
         """The manifests at the place that the run changes: the tree, or the cluster."""
         if not self.scope["tree"]:
             return self.current.manifests if self.current else ()
-        files = sorted(Path(self.scope["tree"], self.environment).glob("[!_]*/*.yaml"))  # _admin is no service
-        try:
-            return [each for path in files if path.name != "kustomization.yaml" for each in objects.load(read_file(path, MANIFESTS), str(path))]
-        except InvalidInput:  # the run writes a damaged file again
-            return ()
+        return folder.services_in(Path(self.scope["tree"], self.environment))
 
     def served(self, listed: Collection[str]) -> dict[str, Served]:
         """Return the services. Older records do not tell which were removed, so there only those in ``listed`` or in the tree count."""

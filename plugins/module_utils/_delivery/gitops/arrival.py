@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -16,9 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux, stamps
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.clone import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
@@ -42,7 +43,11 @@ class Arrival:
 
 @dataclass
 class SyncState:
-    """The files, their repository and the cluster at one moment. ``recorded``: the image that the last run wrote for each service."""
+    """The files, their repository and the cluster at one moment.
+
+    ``recorded``: the image that the last run wrote for each service.
+    ``hashes``: those of each service's manifests in the cluster. They count if Flux does not tell its commit.
+    """
 
     puller: Puller
     folder: Path
@@ -50,14 +55,16 @@ class SyncState:
     live: running.Running
     pulled: Pulled | None = None
     notes: list[str] = field(default_factory=list)
+    hashes: Mapping[str, set[str]] = field(default_factory=dict)
 
     @classmethod
     def read(cls, puller: Puller, folder: Path, recorded: Mapping[str, str], kubeconfig: Path) -> SyncState:
         state = cls(puller, folder, recorded, running.read({"kubeconfig": str(kubeconfig), "name": puller.target, "namespace": puller.target}))
-        try:
-            state.pulled = Pulled.read(Client.open(kubeconfig), puller) if puller.controller == "flux" and kubeconfig.exists() else None
-        except Denied as error:
-            state.notes.append(f"only the images are compared, because the state of Flux is unknown: {error.message}")
+        if kubeconfig.exists():
+            client = Client.open(kubeconfig)
+            with suppress(Denied):
+                state.pulled = Pulled.read(client, puller) if puller.controller == "flux" else None
+            state.hashes = {} if state.pulled else stamps.running(client.find(DEPLOYMENT, puller.target))
         state.notes += state.upgrade_notes()
         state.notes += [] if state.clone else [f"the committed versions are unknown, because {folder} is not in a clone of the repository"]
         return state
@@ -121,8 +128,25 @@ class SyncState:
             return Verdict.NOT_YET, f"{live['ready_replicas']} of {live['replicas']} pods are ready, and not all of its pods run the new image yet"
         if not wanted and not self.pulled:
             return Verdict.UNKNOWN, "there is nothing to compare it with"
-        again = "the commit was reverted, but the next run writes that version again: record the way back (docs/deliver/gitops.md)"
+        if stands := self._other_settings(service):
+            return stands
+        again = "the commit was reverted: record the way back with a rollback (docs/deliver/gitops.md)"
         return Verdict.GOOD, again if reverted else self._remark(service)
+
+    def _other_settings(self, service: str) -> tuple[Any, ...]:
+        """Return the verdict if the image runs, but not with the committed manifests."""
+        if self.pulled:
+            return ()
+        deployment = self._committed(service) or self._written(service)
+        if not deployment:
+            return Verdict.UNKNOWN, f"its image runs, but its settings are unknown without the files in {self.folder}"
+        if not stamps.of(deployment):
+            return Verdict.UNKNOWN, "its image runs, but its files have no hash of the settings: write them again"
+        if self.hashes.get(service) == {stamps.of(deployment)}:
+            return ()
+        if service in self._unpushed:
+            return Verdict.NOT_YET, "it is committed, but not pushed"
+        return Verdict.NOT_YET, "its pods do not run the committed settings; if others have pushed since: git pull"
 
     def _not_committed(self, service: str, wanted: str, written: str, committed: str) -> tuple[Any, ...]:
         """Return the verdict if the wanted image is not in the clone's last commit."""
@@ -192,8 +216,7 @@ class SyncState:
         return commit == fetched or bool(clone and clone.knows(commit) and clone.knows(fetched) and not clone.between(commit, fetched))
 
     def _reverts(self, service: str, image: str) -> bool:
-        last = self.clone.last(service) if self.clone else None
-        return bool(self.clone and last and last.reverts and image in self.clone.text(f"{service}/deployment.yaml", f"{last.id}~"))
+        return bool(self.clone and self.clone.revert_of(service, image))
 
     @cached_property
     def _uncommitted(self) -> set[str]:

@@ -13,10 +13,6 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import detector
-from ansible_collections.slipway.platform.plugins.module_utils._base.detector import Level
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import FLUX_TREE, HELM_RELEASE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange, flux
@@ -25,7 +21,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.
 
 Chart = Mapping[str, Any]
 """An item of ``charts_wanted``, with its namespace."""
-_ADVICE = "name a Secret in its values instead, or write `pulled: false` in its item of slipway_charts, so that runs install it"
 
 
 def files(puller: Puller, charts: Sequence[Chart]) -> dict[str, str]:
@@ -38,36 +33,6 @@ def files(puller: Puller, charts: Sequence[Chart]) -> dict[str, str]:
     return arrange.folder(flux.CHARTS, {"namespace.yaml": namespaces} | {f"{each['namespace']}.{each['name']}.yaml": _objects(puller, each) for each in charts})
 
 
-def check(charts: Sequence[Chart], encrypted: Sequence[str]) -> list[str]:
-    """Raise ``InvalidInput`` if a chart has a credential. Return warnings for keys that may as well hold the name of a Secret."""
-    refused, warnings = [], []
-    for chart in charts:
-        written = {key: chart.get(key) for key in ("chart", "repository", "values")}
-        found = {each.path: each for each in credentials.find(written)}
-        sure = [path for path, each in found.items() if each.shape or _is_sure(each)]
-        for path, text in credentials.texts(written, ()):
-            if text in encrypted or (path[0] != "values" and credentials.without_login(text) != text):
-                sure.append(path)
-        refused += [f"the chart {chart['name']} has one in {'.'.join(path)}" for path in dict.fromkeys(sure)]
-        for place in (".".join(path) for path, each in found.items() if path not in sure and not _names_a_key(each)):
-            text = f"the chart {chart['name']} may have a credential in {place}, which is written to the repository"
-            warnings.append(f"{text}; if so, {_ADVICE}")
-    if refused:
-        raise InvalidInput(f"a repository must hold no credential, but {'; '.join(refused)}: {_ADVICE}")
-    return warnings
-
-
-def _is_sure(found: credentials.Found) -> bool:
-    """Only a value under its own key stops a run. A key that ends with "secret" may hold the name of a Secret."""
-    own = found.path[-1] == found.name and detector.named(found.name, "a value") is Level.NAMED
-    return own and found.level is Level.NAMED and not found.name.lower().endswith("secret")
-
-
-def _names_a_key(found: credentials.Found) -> bool:
-    """Charts have many settings such as ``configKey: main``."""
-    return found.level is Level.PERHAPS and found.name.endswith("Key")
-
-
 def callers(manifests: Sequence[Object], charts: Sequence[Chart]) -> set[str]:
     """Return the services that migrate, and name a Service in the namespace of a chart."""
     called = re.compile(rf"\w\.(?:{'|'.join(re.escape(chart['namespace']) for chart in charts)})(?![\w-])")
@@ -76,7 +41,7 @@ def callers(manifests: Sequence[Object], charts: Sequence[Chart]) -> set[str]:
 
 
 def left(found: Sequence[Change]) -> Iterator[str]:
-    """Yield a warning for each chart that leaves the tree."""
+    """Yield a line for each chart that leaves the tree."""
     moved = {change.path.rpartition("/")[2] for change in found if change.after}
     for change in found:
         *_, folder, file = change.path.split("/")

@@ -69,6 +69,13 @@ class Clone:
         author, time, commit, message = shown.split("\0", 3)
         return Commit(author, datetime.fromisoformat(time), commit, "This reverts commit " in message)
 
+    def revert_of(self, service: str, image: str) -> Commit | None:
+        """Return the last commit of a service, if it is a revert that has taken this image away."""
+        last, path = self.last(service), f"{service}/deployment.yaml"
+        if last and last.reverts and image in self.text(path, f"{last.id}~") and image not in self.text(path):
+            return last
+        return None
+
     def _differing(self, *commits: str) -> set[str]:
         try:
             return _parts("\0".join(git.changed_names(self.folder, "--relative", *commits, "--", ".")))

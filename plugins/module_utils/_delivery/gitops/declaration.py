@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.feature imp
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_option_on
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, values
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import dangers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
 
 ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
@@ -145,4 +146,4 @@ def _obstacle(item: Mapping[str, Any]) -> str:
 _VARIABLES: Variables = {
     "slipway_tree": ("Folder in the GitOps repository that gets the manifests.", {"like": "manifest_tree.tree", "optional": True}),
 }
-FEATURE = Feature(_VARIABLES, conflicts=conflicts, charts=chart)
+FEATURE = Feature(_VARIABLES, conflicts=conflicts, charts=chart, dangers=dangers.ALL)

@@ -27,11 +27,6 @@ THEN = tuple(sorted(kind.kind for kind in account.WITH_PODS))
 # Flux deletes what left the tree before the new pods are ready. The old ones still need their configuration if they move to another node.
 _KEPT_KINDS = DATA_KINDS | {"ConfigMap"}
 KEPT_BY_FLUX = {"kustomize.toolkit.fluxcd.io/prune": "disabled"}
-_WITHOUT = {
-    "rollout.strategy": "it replaces the pods by rolling, and nothing judges the new version or takes it away",
-    "smoke": "users get a new version untested",
-    "migrate.plan": "nothing checks that a migration leaves the old version working",
-}
 
 
 @dataclass(frozen=True)
@@ -84,20 +79,10 @@ class Puller:
     def annotate(self, manifests: Sequence[Object]) -> list[Object]:
         """Return the manifests with the annotations that the controller needs."""
         needed = {"flux": _for_flux, "argocd": _for_argocd}.get(self.controller)
-        return [_with(manifest, needed(manifest["kind"])) for manifest in manifests] if needed else list(manifests)
-
-    def lost_guards(self, services: Mapping[str, Mapping[str, Any]]) -> list[str]:
-        """Return a warning for each guard of a release that files can't carry. ``services``: as in the result of ``score_info``."""
-        lost = [
-            f"service {name}: GitOps ignores {guard}, so {_WITHOUT[guard.partition(':')[0]]} (docs/deliver/gitops.md)"
-            for name, service in services.items()
-            for guard in service["guards"]
-        ]
-        unordered = [name for name, service in services.items() if service["migrates"] and not self.controller]
-        return lost + [f"service {name}: without a controller, new pods do not wait for the migration; name flux or argocd as controller" for name in unordered]
+        return [with_annotations(manifest, needed(manifest["kind"])) for manifest in manifests] if needed else list(manifests)
 
 
-def _with(manifest: Object, annotations: Mapping[str, str]) -> Object:
+def with_annotations(manifest: Object, annotations: Mapping[str, str]) -> Object:
     metadata = manifest["metadata"]
     return {**manifest, "metadata": {**metadata, "annotations": {**(metadata.get("annotations") or {}), **annotations}}} if annotations else manifest
 

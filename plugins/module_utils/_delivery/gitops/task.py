@@ -12,11 +12,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Finding, Verdict, attention
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
@@ -31,18 +33,21 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops 
     arrange,
     arrival,
     charts,
+    dangers,
     flux,
     folder,
     layout,
     login,
+    plain_text,
     secrets,
+    stamps,
     sync,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import Arrival
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import adoption
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import carry
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import Carried, carry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.folder import Change
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 
@@ -89,10 +94,12 @@ def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, 
     release = ApplySet(params["namespace"], params["namespace"])
     manifests = [*map(release.member, flatten(params["definitions"])), *flatten(params["others"], "others")]
     place, services = FlaggerSettings.of(params.get("flagger")), params.get("services") or {}
-    manifests, services, lost = carry(manifests, services, place) if puller.rollouts else (manifests, services, [])
-    wanted = layout.files(puller, puller.annotate(manifests))
+    carried = carry(manifests, services, place) if puller.rollouts else Carried(manifests, services, [])
+    manifests = carried.manifests
+    wanted = layout.files(puller, stamps.stamped(puller.annotate(manifests)))
     pulling, warnings = _for_controller(puller, root, manifests, params)
-    warnings += lost + puller.lost_guards(services)
+    waivers.refuse([*_leaks(puller, root, manifests, params), *_lost_guards(puller, carried, place, params)])
+    warnings += carried.warnings
     wanted |= pulling | secrets.listing(manifests, params["namespace"], params["delivered"])
     signed = {path: folder.signed(path, text) for path, text in layout.below(environment, wanted).items()}
     found = folder.changes(root, environment, signed)
@@ -100,10 +107,12 @@ def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, 
     if not check_mode:
         folder.apply(root, found)
     message = _message(environment, found, _versions(manifests))
+    for line in [*(carried.notes if found else ()), *charts.left(found)]:
+        progress(line)
     for line in [] if check_mode else _lines(started.folder, root, puller, found, message):
         progress(line)
     written, removed = ([each.path for each in found if bool(each.after) is there] for there in (True, False))
-    return Result(str(root), written, removed, message, [_diff(change) for change in found], [*warnings, *charts.left(found)])
+    return Result(str(root), written, removed, message, [_diff(change) for change in found], warnings)
 
 
 def flux_sync(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> sync.Result:
@@ -155,19 +164,51 @@ def _for_controller(
     manifests: Sequence[Object],
     params: Mapping[str, Any],
 ) -> tuple[dict[str, str], list[str]]:
-    """Return the files that only the controller reads, and warnings. Refuse credentials in them and in the manifests."""
-    wanted, encrypted = params.get("charts") or (), params.get("encrypted") or ()
+    """Return the files that only the controller reads, and warnings."""
+    wanted = params.get("charts") or ()
     if wanted and puller.controller != "flux":
         raise InvalidInput("charts are written as HelmReleases, which only Flux reads: write controller: flux")
-    own = argocd.once(puller) if puller.controller == "argocd" else flux.once(puller) if puller.controller else []
-    warnings = [*charts.check(wanted, encrypted), *credentials.check([*manifests, *own], encrypted)]
+    own = _entry_points(puller)
     if puller.controller == "flux":
         services = sorted({service_of(each) for each in manifests} - {""})
         parts = flux.files(puller, services, bool(wanted), charts.callers(manifests, wanted))
         files = layout.below(ADMIN, parts | charts.files(puller, wanted)) | layout.forwarding(root / puller.environment)
-        return files | {flux.FILE: arrange.documents(own)}, warnings
+        return files | {flux.FILE: arrange.documents(own)}, []
     lost = bool(own) and params["tree"]["repository"] != puller.repository
-    return {argocd.FILE: arrange.documents(own)} if own else {}, warnings + [_LOGIN_LEFT_OUT] * lost
+    return {argocd.FILE: arrange.documents(own)} if own else {}, [_LOGIN_LEFT_OUT] * lost
+
+
+def _entry_points(puller: Puller) -> Sequence[Object]:
+    if not puller.controller:
+        return []
+    return argocd.once(puller) if puller.controller == "argocd" else flux.once(puller)
+
+
+def _leaks(puller: Puller, root: Path, manifests: Sequence[Object], params: Mapping[str, Any]) -> Iterator[Problem]:
+    """A rollback may keep a setting that only looks like a credential, if the repository has it already."""
+    encrypted = params.get("encrypted") or ()
+    leaks = [*plain_text.in_manifests([*manifests, *_entry_points(puller)], encrypted)]
+    leaks += plain_text.in_charts(params.get("charts") or (), encrypted)
+    present = folder.services_in(root / puller.environment) if params.get("has_run") and leaks else []
+    known = {leak.subject for leak in plain_text.in_manifests(present, ())}
+    for leak in leaks:
+        if not (leak.is_guess and leak.subject in known):
+            yield from leak.problems(waivers.of_task())
+
+
+def _lost_guards(
+    puller: Puller,
+    carried: Carried,
+    place: FlaggerSettings,
+    params: Mapping[str, Any],
+) -> Iterator[Problem]:
+    """A release at once leaves out steps and smoke tests in any case."""
+    if params.get("has_run"):
+        return
+    skipped = (dangers.ROLLOUT, dangers.SMOKE) if place.at_once else ()
+    for guard in (*carried.lost, *dangers.lost_guards(carried.services, puller.controller)):
+        if guard.danger not in skipped:
+            yield from guard.problems(waivers.of_task())
 
 
 def _root(here: Path, path: str, environment: str, state: str | None) -> Path:

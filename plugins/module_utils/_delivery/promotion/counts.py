@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import approvals, bypass, policy, rejected, tried
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import approvals, bypass, policy, rejected, tried, verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, names
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
@@ -213,7 +213,9 @@ def _bypass(rules: Policy, candidate: Candidate, fact: Fact, now: datetime) -> I
         allowed = f"lets {names(part.people)} open gates for {exact(part.longest)} at most{also}"
         advice = f"the policy {allowed if part.people else 'has no `bypass` that names people'}"
         raise InvalidInput(f"{'; '.join(opened.ignored)}; {advice}")
-    applying = [bypass.PROMOTION, *(gate.name for gate in rules.parts)]
+    # A failed verification also denies in a policy that does not list its gate.
+    unlisted = [verified.GATE] if rules.upstream_name and not rules.part(verified.Verified) else []
+    applying = [bypass.PROMOTION, *(gate.name for gate in rules.with_backups().parts), *unlisted]
     if idle := [name for name in opened.gates if name not in applying]:
         absent = f"the policy has no gate {', '.join(idle)}; it has {', '.join(applying)}"
         if len(idle) == len(opened.gates):

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, PLAN, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANIFESTS_HASH
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_EFFECT, SECRET_VERSIONS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
@@ -90,12 +91,12 @@ def _is_manifest(value: Any) -> bool:
 
 
 def without_derived(value: Any) -> Any:
-    """Leave out the digest of a migration's effect. It follows from the rest, and plans of earlier releases lack it."""
+    """Leave out the hashes that follow from the rest. Plans of earlier releases lack them."""
     if isinstance(value, list):
         return [without_derived(item) for item in value]
     if not isinstance(value, dict):
         return value
-    return {key: without_derived(item) for key, item in value.items() if key != MIGRATION_EFFECT}
+    return {key: without_derived(item) for key, item in value.items() if key not in (MIGRATION_EFFECT, MANIFESTS_HASH)}
 
 
 def _timeless(value: Any) -> Any:

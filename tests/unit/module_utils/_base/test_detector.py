@@ -17,10 +17,10 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._base.detector import Level
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Waivers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import charts
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import plain_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file
 from support.audit import judged, listed, thing, workload
 
@@ -89,11 +89,8 @@ def verdicts(folder: Path, name: str, value: str) -> list[bool]:
     one = workload(env=[{"name": name, "value": value}])
     said = [env_file.read(score, folder).problems, judged(listed(one), "secrets-outside").facts[0].fix]
     chart = {"name": "mail", "values": {"auth": {name: value}}}
-    for check, given in ((credentials.check, one), (charts.check, chart)):
-        try:
-            said.append(check([given], []))
-        except InvalidInput as error:
-            said.append(error.message)
+    for leaks in (plain_text.in_manifests([one], []), plain_text.in_charts([chart], [])):
+        said.append([str(problem) for leak in leaks for problem in leak.problems(Waivers())])
     assert len(value) < 10 or value not in repr(said)
     return list(map(bool, said))
 
@@ -212,7 +209,7 @@ def test_a_reader_that_copies_values_suspects_weak_and_unknown_ones() -> None:
 def test_the_versions_of_secrets_are_no_credentials() -> None:
     one = workload()
     one["spec"]["template"]["metadata"]["annotations"] = {SECRET_VERSIONS: "shop-api-key=33cc9a,shop-jwt-secret=11aa"}
-    assert (credentials.check([one], []), judged(listed(one), "secrets-outside").facts[0].good) == ([], True)
+    assert (list(plain_text.in_manifests([one], [])), judged(listed(one), "secrets-outside").facts[0].good) == ([], True)
 
 
 def test_a_vague_name_leaves_a_doubt_unless_the_value_is_generated() -> None:

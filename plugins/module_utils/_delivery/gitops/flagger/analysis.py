@@ -85,17 +85,14 @@ class Analysis:
     def losses(self) -> Iterator[str]:
         """Name each setting that has no effect under Flagger, with the consequence."""
         strategy, place = self.strategy, self.place
-        if not (place.metrics_url and place.gateway_measured):
-            cause = "this gateway has no metrics that Flagger can read" if place.metrics_url else "there is no Prometheus for it (observability_profile)"
-            yield f"Flagger can't judge its requests{'' if place.metrics_url or not strategy.queries else ' and rollout.queries'}, because {cause}"
-        if strategy.smoke.command:
-            yield "Flagger does not run smoke.command, so users get a new version without this test"
+        if not place.metrics_url:
+            yield "Flagger can't judge a version, because there is no Prometheus for it (observability_profile)"
+        elif not (place.gateway_measured or strategy.queries):
+            yield "Flagger can't judge a version, because this gateway has no metrics for it: write rollout.queries"
         if strategy.requests != REQUESTS:
             yield "Flagger ignores rollout.requests, so a step ends after its time, however few requests it had"
-        if strategy.warm_up is not None:
-            yield "Flagger ignores rollout.warmUpSeconds, so the first requests of new pods count, too"
         if self._sticky and not place.gateway_cookies:
-            yield "Flagger can't set this gateway's cookie, so a user may get both versions; to accept that, write rollout.sticky: false"
+            yield "Flagger can't set this gateway's cookie, so users may get both versions: write rollout.sticky: false"
 
     @property
     def _sticky(self) -> bool:

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labe
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PRIMARY, id_of, process_of, service_in, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY, MARK
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.dangers import ROLLOUT, SMOKE, LostGuard
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.analysis import LOGIN, Analysis
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER, FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT, name_beside
@@ -32,30 +33,37 @@ _PORT_NAME = "routed"
 
 
 class Carried(NamedTuple):
-    """``services``: as in the result of ``score_info``, without the guards that Flagger has taken."""
+    """``services``: as in the result of ``score_info``, without the guards that Flagger has taken.
+
+    ``lost``: the checks that it can't make. ``notes``: the other ways in which it differs from Slipway's rollouts.
+    """
 
     manifests: list[Object]
     services: Mapping[str, Mapping[str, Any]]
     warnings: list[str]
+    lost: Sequence[LostGuard] = ()
+    notes: Sequence[str] = ()
 
 
 def carry(manifests: Sequence[Object], services: Mapping[str, Mapping[str, Any]], place: FlaggerSettings) -> Carried:
-    """Return the manifests with Flagger's objects. A service that Flagger can't take stays as it is, with a warning."""
+    """Return the manifests with Flagger's objects. A service that Flagger can't take stays as it is."""
     found, left, warnings = list(manifests), dict(services), list[str]()
+    lost, notes = list[LostGuard](), list[str]()
     for name, described in sorted(services.items()):
         if not described.get("rollout") or not {("Deployment", name), ("Service", name)} <= set(map(id_of, found)):
             continue
         service = _Service(name, found, described, place)
         if obstacle := service.obstacle():
-            warnings.append(f"service {name}: Flagger can't take it, because {obstacle} (docs/deliver/gitops.md)")
+            lost.append(LostGuard(name, ROLLOUT, f"Flagger can't take it, because {obstacle}"))
             continue
-        warnings += [f"service {name}: {loss} (docs/deliver/gitops.md)" for loss in service.losses()]
+        lost += service.lost_guards()
+        notes += [f"service {name}: {difference}" for difference in service.differences()]
         found = service.rewritten()
         left[name] = {**described, "guards": [guard for guard in described["guards"] if not guard.startswith(("rollout.", "smoke"))]}
     kinds = {manifest["kind"] for manifest in found}
     if "MetricTemplate" in kinds and place.metrics_login:
         warnings.append(f"Flagger needs a login of its own for your Prometheus: create the Secret {LOGIN} beside the services (docs/deliver/gitops.md)")
-    return Carried([*found, *(_admissions(place) if CANARY.kind in kinds else ())], left, warnings)
+    return Carried([*found, *(_admissions(place) if CANARY.kind in kinds else ())], left, warnings, lost, notes)
 
 
 @dataclass(frozen=True)
@@ -82,13 +90,22 @@ class _Service:
             return "Flagger keeps the protocol only for the port of its first route, so gRPC would fail on the other"
         return ""
 
-    def losses(self) -> Iterator[str]:
-        yield from self._analysis.losses()
+    def lost_guards(self) -> Iterator[LostGuard]:
+        yield from (LostGuard(self.name, ROLLOUT, loss) for loss in self._analysis.losses())
+        smoke = self._analysis.strategy.smoke
+        if smoke.command:
+            cause = "Flagger does not run smoke.command, so users get a new version without this test"
+            yield LostGuard(self.name, SMOKE, cause)
+        for request in smoke.requests:
+            if (way := self._route_to(request.path)) and way not in self._divided:
+                cause = f"the smoke test {request.path} takes the route {way['metadata']['name']}"
+                yield LostGuard(self.name, SMOKE, f"{cause}, so it asks the old version")
+
+    def differences(self) -> Iterator[str]:
+        if self._analysis.strategy.warm_up is not None:
+            yield "Flagger ignores rollout.warmUpSeconds, so the first requests of new pods count, too"
         for route in (each for each in self._routes if each not in self._divided):
             yield f"a Canary has a single rule for all hosts, so the route {route['metadata']['name']} gets a new version only when its rollout has ended"
-        for request in self._analysis.strategy.smoke.requests:
-            if (way := self._route_to(request.path)) and way not in self._divided:
-                yield f"the smoke test {request.path} takes the route {way['metadata']['name']}, so it asks the old version"
         for port in self._lost_ports:
             yield f"Flagger removes the port {port['name']} from its Service"
         if processes := sorted({process_of(each) for each in self._own("Deployment", "CronJob")} - {""}):

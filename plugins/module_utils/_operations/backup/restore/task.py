@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady, SlipwayError
@@ -16,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import record
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import folder
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.migrating import refuse_unknown
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -84,8 +86,12 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     context = context_of(params["site"], progress, with_store=False)
-    revisions = _revisions(context) if context.kubeconfig.is_file() else []
-    wanted = save.migrating(revisions, params["release"], declared(context.results), _known(context, params) if revisions else None)
+    if written := _written(params):
+        revisions, known = written, None
+    else:
+        revisions = _revisions(context) if context.kubeconfig.is_file() else []
+        known = _known(context, params) if revisions else None
+    wanted = save.migrating(revisions, params["release"], declared(context.results), known)
     if check_mode or not wanted:
         return Saved([], bool(wanted))
     parts, serving = list({part.name: part for same in wanted.values() for part in same}.values()), history.current(revisions)
@@ -107,6 +113,12 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
             for name, before in [(own[0].name, "this migration"), *((name, "the first attempt") for name in earlier[:1])]:
                 lines.append(f"To return the data of {service} to before {before}: {tell.command(_commands(context), 'restore', service=service, to=name)}")
     return Saved(list(map(_plain, points)), bool(points), "\n  ".join(lines))
+
+
+def _written(params: Mapping[str, Any]) -> list[history.Revision]:
+    """With GitOps, the files stand for the release that serves."""
+    manifests = folder.services_in(Path(params["tree"])) if params.get("tree") else []
+    return [history.Revision(0, history.DEPLOYED, "", tuple(manifests))] if manifests else []
 
 
 def _note_point(context: BackupContext, params: Mapping[str, Any], service: str, name: str) -> None:

@@ -103,11 +103,9 @@ def test_an_image_stays_while_a_workload_uses_it_but_enters_by_no_workload(team)
 @pytest.mark.parametrize(
     ("gates", "by", "admits"),
     [
-        ("{}", "", False),
-        ("{}", "eve", False),
-        ("{}", "ada", False),
-        ("{}", "ci", True),
+        *(("{}", by, by == "ci") for by in ("", "eve", "ada", "ci")),
         ("{signatures: {by: [ci]}}", "ada", False),
+        ("{signatures: {by: [ci, ada]}}", "ada", True),
     ],
 )
 def test_with_keys_only_a_signed_digest_is_listed(team, gates, by, admits):

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """No sequence of commands gives users an image that was rejected, or that a promoted environment did not admit."""
 
+import json
 import random
 from contextlib import suppress
 from functools import partial
@@ -14,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.release
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from support import kube_api, registry, score, signing
+from support.repository import Repository
 from support.rollout import SCORE, Town
 from support.team import NAMES, PLAIN, Refused, Team
 
@@ -293,3 +295,21 @@ def test_a_waived_checkout_stays_when_the_waiver_ends(new):
     new.admission = None
     new.site("checkout")
     assert new.runs("shop") == 2
+
+
+@pytest.mark.slow
+def test_a_run_does_not_undo_a_revert(new, tmp_path):
+    (tmp_path / "git").mkdir()
+    config = Repository(tmp_path / "git")
+    tree = {"tree": str(config.clone), "pulls": True}
+    (config.clone / "prod/shop").mkdir(parents=True)
+    for number in (1, 2):
+        new.edit(number)
+        rendered = score.render(list(new.items.values()), images=new.images, bindings=[], secrets=[])
+        (config.clone / "prod/shop/deployment.yaml").write_text(json.dumps(score.only(rendered, "Deployment", "shop")))
+        config.commit()
+    config.git("revert", "--no-edit", "HEAD")
+    with pytest.raises(Refused, match="has reverted shop v2, and this run would bring it back"):
+        new.site(**tree)
+    new.edit(3)
+    new.site(**tree)

@@ -15,9 +15,12 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import evaluate as engine
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import soak
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import digests_needed, evaluate, forecast, outcome
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Hearing, Release, Verdict, moment, past, span
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, _policy, check_text
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.signatures import Signatures
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 
 NOW = datetime(2026, 11, 23, 10, 0, tzinfo=UTC)  # a Monday, 11:00 in Berlin
@@ -43,6 +46,7 @@ gates:
   approvals: {quorum: 2, from: [alice, bob, carol], valid: 72h}
   windows: {zone: Europe/Berlin, allow: [{name: office hours, days: [mon-thu], from: 09:00, to: 16:00}]}
 bypass: {from: [alice, carol], longest: 4h}
+records: {by: [ci]}
 """
 
 
@@ -687,3 +691,47 @@ def test_only_a_digest_that_has_soaked_and_still_runs_awake_is_asked():
     assert asked(replace(GOOD, releases={"stage": Release("v1.5.0-rc.1", OTHER, NOW - HOUR)})) is None
     night = said("slept", DIGEST, "stage", NOW - HOUR, "stage-bot", {"since": (NOW - HOUR).isoformat()})
     assert asked(with_facts(night)) is None
+
+
+def denials(rules: Policy, facts: Facts = GOOD, candidate: Candidate = CANDIDATE) -> dict[str, str]:
+    return {each.gate: each.code for each in evaluate(rules, candidate, facts, NOW) if each.outcome != "allow"}
+
+
+def test_the_key_of_a_person_counts_only_where_it_is_named() -> None:
+    dice = random.Random(6)
+    places = ["verified: {by: [stage-bot]}", "signatures: {by: [ci]}", "{type: tested, by: [ci]}", "records: {by: [ci]}"]
+    unnamed = ["verified: {}", "signatures: {}", "{type: tested}", ""]
+    for _ in range(12):
+        changes = dict(dice.sample(list(zip(places, unnamed, strict=True)), dice.randint(1, 4)))
+        rules = policy(**changes)
+        (required, _), signers = rules.part(Attestations).required, rules.part(Signatures).by
+        counted = {*rules.records, *rules.upstream.by, *rules.part(Verified).by, *required.by, *signers}
+        assert counted <= {"ci", "stage-bot"}
+        assert (denials(rules), len(rules.vague)) == ({"policy": "no_signers"}, len(changes))
+    assert policy().upstream.by == {"stage-bot"}
+    assert "alice" in edited("records: {by: [ci]}", "").ledger_signers("prod"), "its earlier lines still open"
+
+
+def test_a_failed_verification_denies_without_its_gate() -> None:
+    rules = edited("  verified: {by: [stage-bot]}\n  soak: 24h\n", "  upstream: {by: [stage-bot]}\n")
+    failed = replace(GOOD, facts=(*GOOD.facts, verified(3, passed=False)))
+    assert (denials(rules), denials(rules, failed)) == ({}, {"verified": "verification_failed"})
+    assert denials(rules, replace(failed, facts=(*failed.facts, verified(2, by="alice")))) != {}
+    assert denials(rules, replace(failed, facts=(*failed.facts, verified(2)))) == {}
+
+
+def test_approvers_get_a_trial_wherever_there_are_backups() -> None:
+    migrating = replace(GOOD, migrating=frozenset({"hello"}))
+    assert (denials(policy(), migrating), denials(policy().with_backups(), migrating)) == ({}, {"tried": "not_tried"})
+    assert denials(policy().with_backups(), replace(GOOD, migrating=frozenset())) == {}
+    assert denials(edited("  signatures: {by: [ci]}\n", "").with_backups(), migrating) == {"tried": "no_trial"}
+    assert denials(edited("signatures: {by: [ci]}", "tried: {skip: [hello]}").with_backups(), migrating) == {}
+
+
+def test_with_gitops_only_a_rejection_stops_the_return_to_the_previous_release() -> None:
+    back, record = replace(CANDIDATE, rollback=True), said("promoted", DIGEST, "prod", NOW - 900 * HOUR, "ci")
+    older = replace(GOOD, facts=(record, verified(3, passed=False)))
+    previous = replace(older, undoes_last=True)
+    assert ("approvals" in denials(policy(), older, back), denials(policy(), previous, back)) == (True, {})
+    assert list(denials(policy(), replace(previous, facts=(record, rejected())), back)) == ["rejected"]
+    assert "versions" in denials(policy(), replace(previous, facts=()), back)

@@ -75,7 +75,7 @@ def test_it_is_read(folder: Path) -> None:
     assert approvals is not None
     assert approvals.people == {"alice", "bob"}
     assert attestations is not None
-    assert attestations.required[0].by == {"ci", "alice", "bob"}
+    assert attestations.required[0].by == {"ci"}, "the keys of people count only where they are named"
     assert re.fullmatch("sha256:[0-9a-f]{64}", found.digest)
 
 

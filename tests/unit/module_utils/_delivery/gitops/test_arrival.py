@@ -10,7 +10,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANIFESTS_HASH, VERSION
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import stamps
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import SyncState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
@@ -33,13 +34,14 @@ class Stage(Repository):
         super().__init__(folder)
         self.write(1)
         self.fetched = self.applied = self.push()
-        self.runs, self.at = 1, LATER
+        self.runs, self.at, self.hashes = 1, LATER, {"1-2"}
         self.conditions: list[dict[str, str]] = []
 
     def write(self, version: int, replicas: int = 2) -> None:
         spec = {"replicas": replicas, "template": {"spec": {"containers": [{"name": "hello", "image": image(version)}]}}}
         (self.clone / "stage/hello").mkdir(parents=True, exist_ok=True)
         manifest = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "hello", "labels": {VERSION: f"v{version}"}}, "spec": spec}
+        manifest["metadata"]["annotations"] = {MANIFESTS_HASH: f"{version}-{replicas}"}
         (self.clone / "stage/hello/deployment.yaml").write_text(yaml.safe_dump(manifest))
 
     def pulled(self, *more: str) -> Pulled:
@@ -51,7 +53,10 @@ class Stage(Repository):
     def told(self, recorded: int = 0, flux: bool = True) -> str:
         pulled = self.pulled()
         live = Running(0, [], {"hello": {"image": image(self.runs), "as_wanted": True}}, {"hello": {"reference": image(self.runs), "tag": f"v{self.runs}"}})
-        [one] = SyncState(PULLER, self.clone / "stage", {"hello": image(recorded)} if recorded else {}, live, pulled if flux else None).arrivals(["hello"])
+        last_run = {"hello": image(recorded)} if recorded else {}
+        state = SyncState(PULLER, self.clone / "stage", last_run, live, pulled if flux else None)
+        state.hashes = {"hello": self.hashes}
+        [one] = state.arrivals(["hello"])
         return f"{one.committed} {one.running} {one.verdict}: {one.reason}"
 
 
@@ -132,7 +137,8 @@ def test_a_clone_that_is_behind_is_told_from_one_that_is_shallow(stage: Stage) -
 
 def test_without_a_clone_the_last_run_says_what_should_run(stage: Stage) -> None:
     shutil.rmtree(stage.clone)
-    assert (stage.told(1, flux=False), stage.told()) == (" v1 good: ", " v1 good: ")
+    assert stage.told() == " v1 good: "
+    assert stage.told(1, flux=False).startswith(" v1 unknown: its image runs, but its settings are unknown")
     assert stage.told(2).startswith(" v1 not yet: the cluster does not run")
     assert stage.told(flux=False).startswith(" v1 unknown")
 
@@ -145,3 +151,17 @@ def test_own_commits_do_not_hide_that_others_have_pushed(stage: Stage) -> None:
     (stage.clone / "README.md").write_text("config")
     stage.commit()
     assert stage.told(2) == "v1 v2 good: the cluster has a commit that this clone lacks: git pull"
+
+
+def test_without_flux_new_settings_arrive_with_their_hash_and_pods(stage: Stage) -> None:
+    assert stage.told(1, flux=False) == "v1 v1 good: "
+    stage.write(1, replicas=3)
+    stage.commit()
+    assert stage.told(1, flux=False) == "v1 v1 not yet: it is committed, but not pushed"
+    stage.push()
+    assert "not yet: its pods do not run the committed settings" in stage.told(1, flux=False)
+    metadata = {"labels": {"app.kubernetes.io/name": "hello"}, "annotations": {MANIFESTS_HASH: "1-3"}, "generation": 2}
+    for seen, updated, verdict in ((1, 3, "not yet"), (2, 2, "not yet"), (2, 3, "good")):
+        status = {"observedGeneration": seen, "replicas": 3, "updatedReplicas": updated}
+        stage.hashes = stamps.running([{"kind": "Deployment", "metadata": metadata, "status": status}])["hello"]
+        assert stage.told(1, flux=False).startswith(f"v1 v1 {verdict}")

@@ -105,7 +105,7 @@ def test_the_source_follows_the_inventory(tree: dict[str, Any], spec: dict[str, 
     assert spec.items() <= source["spec"].items()
 
 
-def test_charts_keep_their_release_and_hold_back_only_migrations_that_call_them(tmp_path: Path) -> None:
+def test_charts_keep_their_release_and_hold_back_only_migrations_that_call_them(tmp_path: Path, capsys: Any) -> None:
     write(tmp_path)
     queue = {"name": "queue", "namespace": "tools", "chart": "oci://example.org/charts/queue", "version": "2.0.0"}
     assert write(tmp_path, MAIL, queue).message == "stage: charts"
@@ -119,8 +119,8 @@ def test_charts_keep_their_release_and_hold_back_only_migrations_that_call_them(
         return [each["metadata"]["name"] for each in parts if {"name": "slipway-stage-charts"} in each["spec"].get("dependsOn", ())]
 
     assert waiting() == []
-    [warning] = write(tmp_path, MAIL, variables={"MAIL": "mail.charts.svc"}).warnings
-    assert "kubectl --namespace tools delete helmrelease,helmrepository queue" in warning
+    write(tmp_path, MAIL, variables={"MAIL": "mail.charts.svc"})
+    assert "kubectl --namespace tools delete helmrelease,helmrepository queue" in capsys.readouterr().out
     assert waiting() == ["slipway-stage.hello.first"]
 
 
@@ -134,7 +134,7 @@ def test_charts_keep_their_release_and_hold_back_only_migrations_that_call_them(
     ],
 )
 def test_no_credential_of_a_chart_is_written(tmp_path: Path, chart: dict[str, Any]) -> None:
-    with pytest.raises(InvalidInput, match=r"the chart mail has one in .*`pulled: false`") as refused:
+    with pytest.raises(InvalidInput, match=r"the chart mail has .* in .*`pulled: false`") as refused:
         write(tmp_path, MAIL | chart, encrypted=[PLANTED])
     assert PLANTED not in refused.value.message
     assert not list(tmp_path.iterdir())

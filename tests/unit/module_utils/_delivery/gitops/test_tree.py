@@ -12,12 +12,12 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import pullers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANIFESTS_HASH
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import plain_text, pullers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.task import Result, manifest_tree
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import render_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
@@ -35,12 +35,19 @@ def definitions(*services: str, gateway: dict[str, Any] = GATEWAY) -> list[dict[
     return render_request(request(items, bindings=[POSTGRES, REDIS], gateway=gateway, namespace_objects=True)).definitions
 
 
-def write(folder: Path, *services: str, check_mode: bool = False, more: list[dict[str, Any]] | None = None, **tree: Any) -> Result:
+def write(
+    folder: Path,
+    *services: str,
+    check_mode: bool = False,
+    more: list[dict[str, Any]] | None = None,
+    options: Any = (),
+    **tree: Any,
+) -> Result:
     """Write the tree of stage, whose state is in the folder, too."""
     given = {"path": str(folder), "controller": None, "repository": None, "revision": "HEAD", "source": "flux-system", "namespace": None, "project": "default"}
     given["state_dir"] = str(folder / ".slipway")
     params: dict[str, Any] = {"tree": given | tree, "environment": "stage", "namespace": "hello", "delivered": ["hello-cache"]}
-    params |= {"definitions": definitions(*services), "others": more or []}
+    params |= {"definitions": definitions(*services), "others": more or [], **dict(options)}
     return manifest_tree(params, check_mode, lambda _: None, Started(folder, CHECKOUT, ()))
 
 
@@ -56,9 +63,18 @@ def build(folder: Path) -> list[dict[str, Any]]:
     return list(yaml.safe_load_all(done.stdout))
 
 
+def take_hash(deployment: dict[str, Any]) -> str:
+    found = deployment["metadata"]["annotations"].pop(MANIFESTS_HASH)
+    if not deployment["metadata"]["annotations"]:
+        del deployment["metadata"]["annotations"]
+    return found
+
+
 def test_the_tree_has_what_a_release_applies_and_nothing_else(tmp_path: Path) -> None:
     write(tmp_path)
     objects = {(each["kind"], each["metadata"]["name"]): each for each in build(tmp_path / "stage")}
+    hashes = {take_hash(each) for (kind, _), each in objects.items() if kind == "Deployment"}
+    assert len(hashes) == 2, "each service has its own"
     release = ApplySet("hello", "hello")
     assert objects == {(each["kind"], each["metadata"]["name"]): release.member(each) for each in definitions()}
     assert {path.name for path in (tmp_path / "stage").iterdir() if path.is_dir()} == {"hello", "herald"}
@@ -208,24 +224,57 @@ def holding(chance: random.Random, text: str) -> dict[str, Any]:
     return {"apiVersion": "v1", "metadata": {"name": "other"}, **chance.choice(places)}
 
 
+def check(manifest: dict[str, Any], encrypted: list[str]) -> None:
+    leaks = plain_text.in_manifests([manifest], encrypted)
+    waivers.refuse(problem for leak in leaks for problem in leak.problems(waivers.of_task()))
+
+
 def test_credentials_are_refused_at_any_place_and_settings_are_not(tmp_path: Path) -> None:
     chance = random.Random(12)
     for _ in range(100):
-        assert credentials.check([holding(chance, chance.choice(SETTINGS))], [PLANTED, "1", ""]) == []
+        check(holding(chance, chance.choice(SETTINGS)), [PLANTED, "1", ""])
         text, encrypted = chance.choice([(PLANTED, [PLANTED]), *((each, []) for each in CREDENTIALS)])
         with pytest.raises(InvalidInput, match=" other has ") as refused:
-            credentials.check([holding(chance, text)], encrypted)
+            check(holding(chance, text), encrypted)
         assert PLANTED not in refused.value.message
     with pytest.raises(InvalidInput, match="must hold no credential"):
         write(tmp_path, more=[holding(chance, CREDENTIALS[0])])
     assert files(tmp_path) == {}
 
 
-def test_a_variable_with_the_name_of_a_credential_gives_a_warning() -> None:
+def test_a_variable_with_the_name_of_a_credential_is_refused_until_it_is_waived() -> None:
     suspect = {"PGPASSWORD": PLANTED, "apiKey": PLANTED, "application.yml": f"db:\n  password: '{PLANTED}'\n"}
     others = {"TOKEN_SECONDS": "60", "API_KEY": "/bindings/key/value", "SECRET": "", "BYPASS": "cache", "a.yml": "password: '${DB}'"}
-    warnings = credentials.check([{"kind": "ConfigMap", "metadata": {"name": "shop"}, "data": suspect | others}], [])
-    assert all(f"in data.{name}," in text and PLANTED not in text for name, text in zip(suspect, warnings, strict=True))
+    manifest = {"kind": "ConfigMap", "metadata": {"name": "shop"}, "data": suspect | others}
+    with pytest.raises(InvalidInput) as refused:
+        check(manifest, [])
+    for name, text in zip(suspect, refused.value.message.splitlines(), strict=True):
+        assert (f"in data.{name}" in text, f"[shop/{name}]" in text, PLANTED in text) == (True, True, False)
+    with waivers.applied({"plain_text_in_git": [f"shop/{name}" for name in suspect]}):
+        check(manifest, [])
+        with pytest.raises(InvalidInput, match=r"data\.apiKey"):
+            check(manifest | {"data": {"apiKey": CREDENTIALS[0]}}, [])
+
+
+def test_a_short_encrypted_value_is_found_as_a_word_of_free_text() -> None:
+    chance = random.Random(3)
+    for _ in range(40):
+        with pytest.raises(InvalidInput, match="that the inventory encrypts"):
+            check(holding(chance, "hush"), ["hush"])
+        check(holding(chance, "hushed"), ["hush", "other"])
+
+
+def test_a_rollback_keeps_a_suspect_setting_that_the_repository_has(tmp_path: Path) -> None:
+    def setting(name: str) -> list[dict[str, Any]]:
+        metadata = {"name": "own", "labels": {"app.kubernetes.io/name": "hello"}}
+        return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {name: PLANTED}}]
+
+    with waivers.applied({"plain_text_in_git": ["hello/PGPASSWORD"]}):
+        write(tmp_path, "hello", more=setting("PGPASSWORD"))
+    write(tmp_path, "hello", more=setting("PGPASSWORD"), options={"has_run": True})
+    for name, has_run in (("PGPASSWORD", False), ("API_TOKEN", True)):
+        with pytest.raises(InvalidInput, match=name):
+            write(tmp_path, "hello", more=setting(name), options={"has_run": has_run})
 
 
 @pytest.mark.parametrize(
@@ -252,10 +301,16 @@ def test_the_login_of_the_repository_is_neither_written_nor_shown(tmp_path: Path
 
 
 @pytest.mark.parametrize(("controller", "more"), [("flux", []), ("", ["do not wait for the migration"])])
-def test_each_guard_that_files_cannot_carry_gives_a_warning(tmp_path: Path, controller: str, more: list[str]) -> None:
+def test_each_guard_that_files_cannot_carry_needs_a_waiver(tmp_path: Path, controller: str, more: list[str]) -> None:
     guards = {"smoke": {"command": ["check"]}, "migrate": {"args": ["migrate"], "plan": ["show"]}}
     described = {"apiVersion": "score.dev/v1b1", "metadata": {"name": "hello", "slipway": guards}, "containers": {"web": {"image": "."}}}
     (tmp_path / "score.yaml").write_text(yaml.safe_dump(described))
     services = gather([{"name": "hello", "source": str(tmp_path), "rollout": {"strategy": "blueGreen"}}], "hello", "localhost", tmp_path).services
-    warnings = Puller(controller, "stage", "stage", "hello").lost_guards(services)
-    assert all(word in text for word, text in zip(["blueGreen", "smoke", "migrate.plan", *more], warnings, strict=True))
+    with pytest.raises(InvalidInput) as refused:
+        write(tmp_path, "hello", controller=controller, options={"services": services})
+    lines = refused.value.message.splitlines()
+    assert all(word in text for word, text in zip(["blueGreen", "smoke", "migrate.plan", *more], lines, strict=True))
+    assert not (tmp_path / "stage").exists()
+    write(tmp_path, "hello", controller=controller, options={"services": services, "has_run": True})
+    with waivers.applied(yaml.safe_load("\n".join(line.split("`")[-2] for line in lines))):
+        assert write(tmp_path, "hello", controller=controller, options={"services": services}).warnings == []

@@ -103,7 +103,7 @@ class World:
             (self.folder / "inventories" / each).mkdir(parents=True, exist_ok=True)
             (self.folder / "inventories" / each / "hosts.yml").touch()
         accept, gates = self.way[name]
-        data = {"environment": name, "from": before, "keys": {"ada": "a"}, "versions": {"accept": accept}}
+        data = {"environment": name, "from": before, "keys": {"ada": "a", "ci": "c"}, "versions": {"accept": accept}}
         (self.folder / "policy.yml").write_text(yaml.safe_dump({**data, "gates": gates}))
         return policy.load(self.folder / "policy.yml", keys=False)
 

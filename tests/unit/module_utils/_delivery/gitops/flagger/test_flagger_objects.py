@@ -30,6 +30,10 @@ WEB = {"web": {"port": 80, "targetPort": 8080}}
 ROOT = {"host": "shop.example.com", "path": "/", "port": "web"}
 
 
+def told(found: Any) -> list[str]:
+    return [*(f"service {each.service}: {each.cause}" for each in found.lost), *found.notes, *found.warnings]
+
+
 def score(folder: Path, name: str, slipway: dict[str, Any], ports: dict[str, Any], resources: dict[str, Any]) -> dict[str, Any]:
     own = {"metadata": {"name": name, "slipway": slipway}, "service": {"ports": ports}, "containers": {"main": {"image": "."}}, "resources": resources}
     return write(folder / name, json.dumps({"apiVersion": "score.dev/v1b1", **own}))
@@ -63,7 +67,7 @@ def test_a_canary_keeps_its_steps_and_objectives(tmp_path: Path) -> None:
     assert (analysis["stepWeights"], analysis["interval"]) == ([10, 40], "90s")
     assert [each["thresholdRange"] for each in analysis["metrics"]] == [{"min": 99.5}, {"max": 300}]
     assert all("hello-shop-canary" in one(found, "MetricTemplate", each["templateRef"]["name"])["query"] for each in analysis["metrics"])
-    assert (found.warnings, found.services["shop"]["guards"]) == ([], [])
+    assert (told(found), found.services["shop"]["guards"]) == ([], [])
     assert {each["kind"] for each in found.manifests} <= {*pullers.FIRST, *pullers.THEN}
     assert "replicas" not in one(found, "Deployment")
     scaler = one(found, "HorizontalPodAutoscaler")
@@ -87,7 +91,7 @@ def test_a_canary_keeps_its_steps_and_objectives(tmp_path: Path) -> None:
 )
 def test_each_loss_is_named(tmp_path: Path, given: dict[str, Any], named: str) -> None:
     _, found = carried(tmp_path, **given)
-    assert [named in each for each in found.warnings] == [True]
+    assert [named in each for each in told(found)] == [True]
     assert bool(found.services["shop"]["guards"]) == (one(found, "Canary") is None)
 
 
@@ -138,17 +142,17 @@ def test_a_service_keeps_its_addresses_ports_and_connections_or_is_told(tmp_path
     before, found = carried(tmp_path, *routes, ports=ports, calls=called)
     if one(found, "Canary") is None:
         assert found.manifests == before
-        assert "would lose the port" in found.warnings[0]
+        assert "would lose the port" in told(found)[0]
         return
     assert served(found.manifests) == served(before)
     service, route = one(found, "Canary")["service"], {"kind": "HTTPRoute", "spec": one(found, "HTTPRoute")}
     assert served([route]) == sorted(
         (host, each["uri"]["prefix"], service["port"], service["timeout"]) for host in service["hosts"] for each in service["match"]
     )
-    assert len(routes) - len(served([route])) == sum("the route" in each for each in found.warnings)
+    assert len(routes) - len(served([route])) == sum("the route" in each for each in told(found))
     for name, port in ports.items():
         stays = (port["port"], port.get("targetPort", port["port"]), port.get("protocol", "TCP")) in ports_of_flagger(found)
-        assert stays != any(f"the port {name} " in each for each in found.warnings)
+        assert stays != any(f"the port {name} " in each for each in told(found))
         assert stays or name not in (called, *(each["port"] for each in routes))
     labels = one(found, "Deployment")["template"]["metadata"]["labels"]
     assert rights(found.manifests, labels | {NAME: "shop-primary"}) == rights(found.manifests, labels) == rights(before, labels)
@@ -234,7 +238,7 @@ def test_a_smoke_test_has_a_valid_address_and_is_named_if_it_misses_the_new_vers
     smoke = {"requests": [{"path": path} for path in ("/find?q=a b&c=%20ä", "/admin/health", "/administration")]}
     _, found = carried(tmp_path, ROOT, admin, ports=ports, smoke=smoke)
     assert "/find?q=a%20b&c=%20%C3%A4" in one(found, "Canary")["analysis"]["webhooks"][0]["metadata"]["cmd"]
-    assert [each.split()[5] for each in found.warnings if "asks the old version" in each] == ["/admin/health"]
+    assert [each.split()[5] for each in told(found) if "asks the old version" in each] == ["/admin/health"]
 
 
 def test_flagger_keeps_the_protocol_of_a_port_or_the_service_is_told(tmp_path: Path) -> None:
@@ -243,4 +247,4 @@ def test_flagger_keeps_the_protocol_of_a_port_or_the_service_is_told(tmp_path: P
     found = carried(tmp_path, call, ports=ports, rollout=rollout)[1]
     assert one(found, "Canary")["service"]["appProtocol"] == "kubernetes.io/h2c"
     before, found = carried(tmp_path, ROOT, call, ports=ports, rollout=rollout)
-    assert (found.manifests, "gRPC would fail" in found.warnings[0]) == (before, True)
+    assert (found.manifests, "gRPC would fail" in told(found)[0]) == (before, True)
