@@ -16,5 +16,4 @@
     image_record_dir: "{{ slipway.state_dir }}/images"
     image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"
     # People go on trying their work in local after add-prod. A policy there may admit only signed images.
-    image_uncommitted: "{{ __promotion.uncommitted }}"
   tags: image

@@ -106,7 +106,7 @@ options:
     description: Whether an image with uncommitted changes is listed in RV(to_sign) or in RV(unsigned).
     type: str
     choices: [signed, unsigned]
-    default: signed
+    default: unsigned
     version_added: 0.1.0
   built_dir:
     description: Build nothing, and push the missing images from this folder, in which an order was carried out.

@@ -210,12 +210,3 @@ def test_teardown_says_what_is_gone_and_what_stays():
         "would be gone: the services, databases and volumes of local-stage",
         "would stay: local, with the cluster and all images",
     ]
-
-
-def test_only_a_host_without_a_policy_leaves_uncommitted_work_unsigned():
-    def treated(name, **given):
-        return Environment(name, __slipway_score={"builds": []}, **given).inputs("image")["image_uncommitted"]
-
-    assert treated("local", guests_result=LISTED) == "unsigned"
-    assert treated("local", guests_result=LISTED, promotion_policy=str(CHECKOUT / "prod/policy.yml")) == "signed"
-    assert treated("local") == treated("local-stage", guests_result=LISTED) == treated("dev") == "signed"

@@ -8,6 +8,6 @@ image_tagged: []
 image_lock_file: images.lock.yml
 image_refresh: []
 image_signer: {}
-image_uncommitted: signed
+image_uncommitted: unsigned
 image_order_dir: ""
 image_built_dir: ""

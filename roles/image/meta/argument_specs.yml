@@ -126,7 +126,7 @@ argument_specs:
           that ends with C(-dirty), and fails for a source that was never committed. V(unsigned) gives both images no
           signature and no statement, and says so.
         choices: [signed, unsigned]
-        default: signed
+        default: unsigned
         version_added: 0.1.0
       image_order_dir:
         type: str

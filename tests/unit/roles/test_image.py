@@ -37,7 +37,7 @@ def test_a_plan_has_the_bases_only_if_a_service_uses_one(tmp_path, names, bases)
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="builds need root")
-def test_uncommitted_work_is_refused_or_on_request_left_unsigned(tmp_path):
+def test_uncommitted_work_is_signed_only_on_request(tmp_path):
     names = ("clean", "edited", "new")
     write(tmp_path, {f"{name}/Dockerfile": f"FROM scratch\nCOPY Dockerfile /{name}\n" for name in names})
     git = "git init -q && git add clean edited && git -c user.name=n -c user.email=n@example.com commit -qm one"
@@ -58,11 +58,12 @@ def test_uncommitted_work_is_refused_or_on_request_left_unsigned(tmp_path):
             manifests = [(name, json.loads(body)) for (name, _), (_, body) in registry.manifests.items()]
             return {name for name, body in manifests if "sigstore" in body.get("artifactType", "")}
 
-        refused = play(*names)
+        refused = play(*names, image_uncommitted="signed")
         assert (refused.returncode, vouched_for()) == (2, set()), refused.stdout
         assert "new: a signed image names the commit of its source" in refused.stdout
-        done = play(*names, image_uncommitted="unsigned")
+        done = play(*names)
         assert (done.returncode, vouched_for()) == (0, {"clean"}), done.stdout
         assert done.stdout.count("not signed, because not committed: edited, new.") == 1
-        assert "changed=0" in play("new", image_uncommitted="unsigned").stdout
-        assert (play("edited").returncode, vouched_for()) == (0, {"clean", "edited"})
+        assert "changed=0" in play("new").stdout
+        signed = play("edited", image_uncommitted="signed")
+        assert (signed.returncode, vouched_for()) == (0, {"clean", "edited"})

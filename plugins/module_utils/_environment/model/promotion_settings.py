@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, guests
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
@@ -108,7 +108,6 @@ class PromotionSettings:
             "tagged": {"images": environment.tagged, "lock": environment.images_lock, **copied},
             "ready_images": self._ready_images(),
             "rejections": self.rejections(),
-            "uncommitted": self._uncommitted,
         }
 
     def _trial(self) -> dict[str, Any]:
@@ -135,12 +134,6 @@ class PromotionSettings:
             "lock": environment.images_lock,
             **(promoted if self.run.promotes else deployed),
         }
-
-    @property
-    def _uncommitted(self) -> str:
-        """The input of the role image. The environment in which people try their work only signs for its guests."""
-        has_guests = bool(guests.view(self.environment)["names"])
-        return "unsigned" if has_guests and not Path(self.policy).is_file() else "signed"
 
     def about_questions(self) -> dict[str, list[str]] | None:
         """Return the option ``policy`` of ``score_info``. Open questions stop a release, but no rollback or repair."""

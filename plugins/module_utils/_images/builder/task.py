@@ -26,7 +26,7 @@ def ecr_tags(params: dict[str, Any], check_mode: bool, progress: Progress) -> cr
 
 
 def image_build(params: dict[str, Any], check_mode: bool, progress: Progress) -> services.Result:
-    signs_dirty = params.get("uncommitted") != "unsigned"
+    signs_dirty = params.get("uncommitted") == "signed"
     request = _request(params, check_mode, progress)
     if params.get("order_dir") and params.get("built_dir"):
         raise InvalidInput("order_dir and built_dir belong to different jobs: set only one of them")
