@@ -42,7 +42,8 @@ class Result:
 class Shared:
     """A ledger with its copies. ``repositories``: those of the services, with their registry. ``store``: returns the cluster's documents, if there are any.
 
-    The methods note in ``warnings`` what they could not read or had to repair, and in ``changed`` whether they wrote to cluster or registry.
+    The methods note in ``warnings`` what they could not read, in ``repairs`` what they have completed, and in
+    ``changed`` whether they wrote to cluster or registry.
     """
 
     environment: str
@@ -52,6 +53,7 @@ class Shared:
     store: Callable[[], Store | None]
     connect: Connect
     warnings: list[str] = field(default_factory=list)
+    repairs: list[str] = field(default_factory=list)
     changed: bool = False
     _cluster: Store | None = None
     _tags: dict[str, list[str]] = field(default_factory=dict)  # by repository, for those that answered
@@ -174,7 +176,7 @@ class Shared:
                 f"Copy the file from a machine that has it to {self.path}",
                 line=merged.line,
             )
-        self.warnings.append(f"the ledger of {self.environment} lacked records that are attached to its images, and has them now: {_listed(others)}")
+        self.repairs.append(f"the ledger of {self.environment} lacked records that are attached to its images, and has them now: {_listed(others)}")
         return merged
 
     def _attached(self, wanted: Callable[[str], bool]) -> list[Record]:
@@ -233,7 +235,7 @@ class Shared:
                 with suppress(NotFound, Denied):
                     if attached.attach_envelope(self.connect(image.registry), image.repository, record.digest, record.envelope, self.trust)[1]:
                         self.changed = True
-                        self.warnings.append(f"the record of {_listed([record])} was missing at its image, and is attached now")
+                        self.repairs.append(f"the record of {_listed([record])} was missing at its image, and is attached now")
 
 
 def update(own: Shared, others: Sequence[Shared], check_mode: bool, optional: bool = False) -> Result:

@@ -233,7 +233,10 @@ def promotion_ledger(params: dict[str, Any], check_mode: bool, progress: Progres
             return registries()(host)
 
         own = options.shared(params, params["environment"], params["repositories"], connect)
-        return share.update(own, options.other_ledgers(params, connect), check_mode, params["optional"])
+        done = share.update(own, options.other_ledgers(params, connect), check_mode, params["optional"])
+    for line in own.repairs:
+        progress(line)
+    return done
 
 
 def promotion_images(params: dict[str, Any], check_mode: bool, progress: Progress) -> images.DesiredImages:

@@ -72,7 +72,7 @@ class Trials:
         copied = promote(copying.Request(tuple(map(_copy_of, plan.changes)), access, check_mode=self.kept.check_mode))
         # A new service may get its repository only with the promotion.
         at_source = {f"{prepare.bare(image.destination)}@{image.digest}": image.source for image in copied.failed}
-        warnings = [f"the trial pulls {image.source}, which was not copied: {image.msg}" for image in copied.failed]
+        lines = [f"the trial pulls {image.source}, which was not copied: {image.msg}" for image in copied.failed]
         pairs = sent.pairs(plan.manifests)
         candidates = {
             "plan": plan.hash,
@@ -80,7 +80,7 @@ class Trials:
             "definitions": [_replaced(pair.new, at_source) for pair in pairs if pair.new],
             "removed": [pair.old for pair in pairs if pair.old and not pair.new],
         }
-        return Result(candidates, warnings=warnings, changed=copied.changed)
+        return Result(candidates, lines=lines, changed=copied.changed)
 
     def record(self, outcome: Mapping[str, Any], key: Key | None, copy: Path | None, started: Started | None) -> Result:
         """Sign the outcome, and let the waiting plan show it to approvers.

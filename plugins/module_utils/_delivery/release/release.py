@@ -97,11 +97,14 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
     made = not wanted.check and engine.ensure_namespace(client, wanted)
     delivered = deliver(client, request, progress)
     migrating.prepare(client, wanted, request.forcing, progress)
+    for each in history.unfinished(revisions):
+        progress(f"{each}; this run replaces what it left")
     outcome = _serve(client, replace(request, apply=wanted), revisions, back, beside or Beside(), progress)
     done, number, fresh, heard = outcome.applied, outcome.number, outcome.fresh, outcome.heard
     if fresh and not wanted.check and any(entry["action"] == "kept" for entry in delivered.objects):  # the revision that needed a Secret may be too old now
         delivered = cutover.joined(delivered, deliver(client, request, progress))
     seconds = round(client.clock() - started, 2)
+    doubts = history.doubts([back, history.current(revisions), *history.pending(revisions)])
     return Result(
         objects=[*delivered.objects, *(_created(entry, wanted.namespace) if made else entry for entry in done.objects)],
         requests=client.requests - sent,
@@ -111,14 +114,9 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
         revision=number,
         restores=back.origin if back and fresh else 0,
         summary=[*_summary(wanted, revisions, back, number, seconds), *heard.lines] if back else [],
-        warnings=[*_warnings(revisions, back), *done.warnings, *heard.warnings],
+        warnings=[*doubts, *done.warnings, *heard.warnings],
         answers=heard.answers,
     )
-
-
-def _warnings(revisions: Sequence[Revision], back: Revision | None) -> list[str]:
-    replaced = [f"{each}; this run replaces what it left" for each in history.unfinished(revisions)]
-    return [*replaced, *history.doubts([back, history.current(revisions), *history.pending(revisions)])]
 
 
 def _summary(request: plan.Request, past: Sequence[Revision], back: Revision, number: int, seconds: float) -> list[str]:

@@ -110,8 +110,12 @@ def of_lost_commits(route: Route, hops: Sequence[Hop], again: str) -> Iterator[P
         for tag, commit in sorted(_running_commits(route, hop)):
             contains = route.commit.contains(commit)
             runs = f"{hop.target.name} runs {tag} from commit {commit[:12]}"
-            if contains is None:
-                doubt = "a shallow clone, or services in other repositories, can't tell whether this one contains it"
+            if contains is None and len(route.commit.heads) == 1:
+                cause = f"{runs}, and this shallow clone can't tell whether it contains that."
+                remedy = f"Fetch the history: git fetch --unshallow\nTo go on without it: {again} --replace"
+                yield Problem(hop.target.name, cause, remedy)
+            elif contains is None:
+                doubt = "services in other repositories hide whether this one contains it: compare them"
                 yield Problem(hop.target.name, f"{runs}; {doubt}.", severity=Severity.WARNING)
             elif not contains:
                 remedy = f"Pull or merge it first.\nTo take its changes out: {again} --replace"
