@@ -23,7 +23,7 @@ notes:
   - The module reads the certificates of an endpoint even if the handshake or verification fails, and then verifies them
     offline.
   - An endpoint or file that is listed twice gets one row, with the worst verdict. Entries for one endpoint are first
-    combined unless they contradict each other; the task warns if that turns verification off for one of them.
+    combined unless they contradict each other, or differ in C(verify) or C(all_keys).
   - Thresholds for a file's own path are an exception to those of a pattern, and those of a longer pattern to a shorter
     one. Thresholds and passwords can be in different entries.
   - Only O(content) takes the text of a certificate or key. In any other option, the task refuses it without quoting it.
@@ -81,6 +81,8 @@ options:
         endpoints that use TLS from the start and have no C(addresses).
       - C(ehlo_name) is the name with which to greet an SMTP server. The default is the client's address, and after a refusal its host name.
       - C(all_keys=false) checks only the chain that a current client gets, with a single connection.
+      - MySQL and MariaDB block a host after too many unfinished connections. So they always get a single one, which
+        ends with a login of the user C(slipway-certificate-check) without a password. Their log may show its refusal.
       - C(from_host), C(verify) and C(thresholds) override the options of these names for this endpoint.
     type: list
     elements: raw
@@ -352,7 +354,7 @@ options:
         This gives sensible results for certificates valid for six days and for ten years.
       - "Omitted values default to C({warning: {fraction: 0.333, days: 30}, critical: {fraction: 0.167, days: 14}}). The exact fractions are a third and a
         sixth."
-      - The task warns if a default fraction overrides days that you wrote. To count days only, add C(fraction=1).
+      - If you write days and no fraction, only the days count.
       - A threshold is reached in exactly the second C(renew_at). A certificate is valid up to and including the second of its C(not_after). Times are in UTC.
         If only the end is known, as in IAM and RDS, the thresholds in days apply.
     type: dict
@@ -475,7 +477,7 @@ EXAMPLES = r"""
     remote_src: true
     endpoints:
       - {host: 127.0.0.1, port: 8443, server_name: shop.example.com, from_host: true}
-    thresholds: {warning: {days: 21, fraction: 1}}
+    thresholds: {warning: {days: 21}}
   become: true
   register: on_host
 
@@ -499,7 +501,7 @@ EXAMPLES = r"""
       - example.com
       - mail.example.com:25
       - {host: 192.0.2.10, port: 8443, server_name: shop.example.com}
-      - {host: db.example.com, port: 5432, thresholds: {warning: {days: 60, fraction: 1}}}
+      - {host: db.example.com, port: 5432, thresholds: {warning: {days: 60}}}
     files:
       - /etc/ssl/private/*.pem
       - {path: /srv/app/keystore.p12, password_file: /run/secrets/keystore}

@@ -236,6 +236,22 @@ def mysql_greeting(flags: int) -> bytes:
     return len(body).to_bytes(3, "little") + b"\0" + body
 
 
+def mysql_login(made: ssl.SSLContext | None, plugin: bytes = b"", heard: list[bytes] | None = None) -> Handler:
+    """Refuses a login, after a switch to ``plugin``. ``heard`` gets the client's packets."""
+    answers = [*([b"\xfe" + plugin + b"\0salt"] if plugin else []), b"\xff\x15\x04#28000Access denied"]
+
+    def handle(plain: socket.socket) -> None:
+        with made.wrap_socket(plain, server_side=True) if made else plain as connection:
+            for answer in answers:
+                if not (packet := connection.recv(4096)):
+                    return
+                if heard is not None:
+                    heard.append(packet)
+                connection.sendall(len(answer).to_bytes(3, "little") + bytes([packet[3] + 1]) + answer)
+
+    return handle
+
+
 def ldap_answer(result: int, long: bool = False) -> bytes:
     """As OpenLDAP writes it, or with lengths in four bytes as Active Directory does."""
     body = b"\x0a\x01" + bytes([result]) + b"\x04\0\x04\0"
@@ -270,7 +286,7 @@ REFUSALS: Mapping[str, tuple[str, Handler]] = {
     "ldap is none": ("ldap", talks(b"HTTP/1.1 400 Bad Request\r\n\r\n")),
     "postgres says N": ("postgres", talks(b"", (b"\x04\xd2\x16\x2f", b"N"))),
     "postgres says E": ("postgres", talks(b"", (b"\x04\xd2\x16\x2f", b"EFATAL: no\0"))),
-    "mysql without TLS": ("mysql", talks(mysql_greeting(0xF7FF))),
+    "mysql without TLS": ("mysql", talks(mysql_greeting(0xF7FF), then=mysql_login(None))),
     "mysql blocks the host": ("mysql", talks(b"\x2f\0\0\0\xff\x69\x04Host 'x' is blocked because of many errors...")),
     "xmpp says failure": ("xmpp", talks(b"", (b"'1.0'>", _FEATURES), (b"xmpp-tls'/>", b"<failure xmlns='urn:ietf:params:xml:ns:xmpp-tls'/></stream:stream>"))),
     "xmpp does not offer it": ("xmpp", talks(b"", (b"'1.0'>", _XML + b"<stream:features/>"))),
@@ -313,9 +329,10 @@ def proxy(answer: bytes = b"HTTP/1.1 200 Connection established\r\nX-Proxy: zoo\
 def populate(zoo: Zoo) -> None:
     _with_certificates(zoo)
     _with_protocols(zoo)
-    good = tls(context(zoo.file(zoo.leaf(), zoo.intermediate)))
+    made = context(zoo.file(zoo.leaf(), zoo.intermediate))
+    good = tls(made)
     for protocol, (greeting, turns) in STARTTLS.items():
-        zoo.add(protocol, talks(greeting, *turns, then=good))
+        zoo.add(protocol, talks(greeting, *turns, then=mysql_login(made) if protocol == "mysql" else good))
     for name, (_, handler) in REFUSALS.items():
         zoo.add(name, handler)
     for protocol, injected in {"smtp": b"250 HELP\r\n", "imap": b"* PREAUTH hello\r\n", "postgres": b"R\0\0\0\x08\0\0\0\0\n"}.items():

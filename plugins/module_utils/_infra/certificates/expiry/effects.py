@@ -41,7 +41,6 @@ def warnings(request: Request, place: Place, own: Sequence[Row], of_hosts: Seque
         *_not_for_hosts(request, of_hosts),
         *_of_loopback(request, place, own),
         *_of_limit(request, place, own),
-        *_of_relaxed(request),
     ]
 
 
@@ -100,12 +99,6 @@ def _is_loopback(written: str) -> bool:
         return False
     plain = getattr(address, "ipv4_mapped", None) or address
     return plain.is_loopback or plain.is_unspecified
-
-
-def _of_relaxed(request: Request) -> Iterator[str]:
-    for name in sorted({endpoint.name for endpoint in request.endpoints if endpoint.is_relaxed}):
-        advice = "write verify: true in the other entry to verify it anyway"
-        yield f"endpoints: {name} is listed twice, and verify: false holds for both entries; {advice}"
 
 
 def _of_limit(request: Request, place: Place, own: Sequence[Row]) -> Iterator[str]:

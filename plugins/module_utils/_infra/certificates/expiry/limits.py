@@ -5,14 +5,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
-from datetime import timedelta
+from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Row, Threshold, Thresholds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Threshold, Thresholds
 
 _NUMBERS = {"fraction": (0.0, 1.0, "a fraction of the lifetime, from 0 to 1"), "days": (0.0, 36500.0, "a number of days, from 0 to 36500")}
 
@@ -24,7 +22,8 @@ def thresholds(written: Any, where: str, base: Thresholds) -> Thresholds:
     found = Thresholds(
         _threshold(written.get("warning"), f"{where}.warning", base.warning), _threshold(written.get("critical"), f"{where}.critical", base.critical)
     )
-    for key in _NUMBERS:
+    counts_days_only = found.critical.fraction == 1 and not found.critical.has_own_fraction
+    for key in ("days",) if counts_days_only else _NUMBERS:
         warning, critical = getattr(found.warning, key), getattr(found.critical, key)
         if critical > warning:
             raise InvalidInput(
@@ -39,37 +38,10 @@ def _threshold(written: Any, where: str, base: Threshold) -> Threshold:
     written = {} if written is None else written
     _known(written, tuple(_NUMBERS), where)
     numbers = {key: _number(written[key], key, f"{where}.{key}") for key in _NUMBERS if written.get(key) is not None}
-    return Threshold(
-        numbers.get("fraction", base.fraction),
-        numbers.get("days", base.days),
-        days_at=where if "days" in numbers else base.days_at,
-        has_own_fraction="fraction" in numbers or base.has_own_fraction,
-    )
-
-
-def overridden(rows: Iterable[Row]) -> list[str]:
-    """Return a warning for each number of days that the user wrote, and that a default fraction cuts for some row.
-
-    It names no row, so that Ansible prints it once for all hosts.
-    """
-    warnings = {}
-    for row in rows:
-        lifetime = timedelta(seconds=row.lifetime_seconds or 0)
-        for level, limit in (("warning", row.thresholds.warning), ("critical", row.thresholds.critical)):
-            is_by_default = limit.days_at and not limit.has_own_fraction
-            if is_by_default and timedelta(0) < limit.left(lifetime) < timedelta(days=limit.days):
-                warnings[limit.days_at] = _overridden(level, limit)
-    return [warnings[where] for where in sorted(warnings)]
-
-
-def _overridden(level: str, limit: Threshold) -> str:
-    shortest = duration(timedelta(days=round(limit.days / limit.fraction, 6)), units=2)
-    levels = "warning" if level == "warning" else "critical and to warning"
-    return (
-        f"{limit.days_at}: the default fraction of the lifetime ({limit.fraction:.3g}) overrides days: {limit.days:g} "
-        f"for certificates that are valid for less than {shortest}, so they reach this threshold later; "
-        f"to count days only, add fraction: 1 to {levels}, or write the fraction that you mean"
-    )
+    has_own_fraction = "fraction" in numbers or base.has_own_fraction
+    # A default fraction must not delay the days that somebody wrote.
+    fraction = 1.0 if "days" in numbers and not has_own_fraction else numbers.get("fraction", base.fraction)
+    return Threshold(fraction, numbers.get("days", base.days), has_own_fraction)
 
 
 def _number(written: Any, key: str, where: str) -> float:

@@ -37,8 +37,6 @@ class Threshold:
 
     fraction: float
     days: float
-    days_at: str = field(default="", compare=False)
-    """The option in which the user wrote the days; "" for the default."""
     has_own_fraction: bool = field(default=False, compare=False)
 
     def left(self, lifetime: timedelta | None) -> timedelta:

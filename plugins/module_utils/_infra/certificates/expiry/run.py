@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import effects, fleet, limits, subjects
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import effects, fleet, subjects
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.inventory import take
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import of_all
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Reports, Request
@@ -74,7 +74,7 @@ def look(
         changed_files=changed,
         findings=attention(found),
         excluded=subjects.excluded(answers),
-        warnings=[*limits.overridden(own), *effects.warnings(request, place, own, of_hosts), *warnings],
+        warnings=[*effects.warnings(request, place, own, of_hosts), *warnings],
     )
 
 

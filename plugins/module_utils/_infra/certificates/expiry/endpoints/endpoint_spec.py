@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
@@ -42,7 +42,6 @@ class Endpoint:
     ``STARTTLS_PORTS`` or None. ``proxy``: ``host:port`` of an HTTP proxy (CONNECT) or None. ``proxy_authorization``: the value of Proxy-Authorization,
     or "". ``client_certificate`` and ``client_key``: paths of PEM files or None. ``verify``: whether to check names and trust. ``thresholds``: the
     endpoint's own, or None. ``ehlo_name``: the client's name for SMTP, or "". ``all_keys``: whether to ask for each type of key.
-    ``is_relaxed``: an entry with ``verify: false`` was combined with one that would have been verified.
     """
 
     host: str
@@ -59,7 +58,6 @@ class Endpoint:
     ehlo_name: str = ""
     all_keys: bool = True
     from_host: bool | None = None
-    is_relaxed: bool = field(default=False, compare=False)
     """Whether the task's host probes it, and not the controller; None if nobody has said so."""
 
     @property
@@ -75,26 +73,23 @@ class Endpoint:
 
 def endpoints(written: Sequence[Any], base: Thresholds, verify: bool = True, proxies: Mapping[str, str] | None = None) -> Iterator[Endpoint]:
     """Parse a list of endpoints. Merge entries for the same server unless they contradict each other, because an inventory may add settings to a server
-    that a role declares.
+    that a role declares. Entries that differ in a check, even by its default, are both judged.
     """
     servers: dict[tuple[str, int, str, str | None, bool], list[dict[str, Any]]] = {}
-    relaxed: set[tuple[str, int]] = set()
     for place, each in enumerate(written):
         made = endpoint(each, f"endpoints[{place}]", base, verify, proxies)
         said = {key: value for key, value in each.items() if key not in _SERVER and value is not None} if isinstance(each, Mapping) else {}
         entries = servers.setdefault((made.host, made.port, made.server_name, made.starttls, bool(made.from_host)), [])
-        same = next((entry for entry in entries if all(entry.get(key, value) == value for key, value in said.items())), None)
+        said |= {"verify": made.verify, "all_keys": made.all_keys}
+        same = next((entry for entry in entries if entry | said == said | entry), None)
         if same is None:
             entries.append(said)
         else:
-            if verify and {same.get("verify"), said.get("verify")} == {None, False}:
-                relaxed.add((made.host, made.port))
             same.update(said)
     for (host, port, server_name, starttls, _), entries in servers.items():
         for said in entries:
             server = {"host": host, "port": port, "server_name": server_name, "starttls": starttls or "none"}
-            combined = endpoint({**server, **said}, "endpoints", base, verify, proxies)
-            yield replace(combined, is_relaxed=(host, port) in relaxed and not combined.verify)
+            yield endpoint({**server, **said}, "endpoints", base, verify, proxies)
 
 
 def endpoint(written: Any, where: str, base: Thresholds, verify: bool = True, proxies: Mapping[str, str] | None = None) -> Endpoint:

@@ -85,6 +85,8 @@ class _Attempts:
 
     def run(self) -> Steps[Seen]:
         name = self._target.server_name
+        if self._target.starttls == "mysql":
+            return (yield from self._once(name))
         first = yield from self._attempt(name, legacy=False)
         if first.failure is None:
             return (yield from self._with_more(self._seen(first), first, name))
@@ -98,6 +100,14 @@ class _Attempts:
         if not first.certificates and (first.reason == TOO_LARGE or first.seen.alert in _OF_CIPHERS):
             return (yield from self._without_openssl(first))
         return (yield from self._with_more(self._seen(first), first, name))
+
+    def _once(self, server_name: str) -> Steps[Seen]:
+        """Offer old and current protocols in a single handshake: MySQL holds each one that fails against this host."""
+        done = yield from self._attempt(server_name, legacy=True)
+        if not done.protocol or done.protocol in _MODERN:
+            return self._seen(done)
+        text = f"{self.peer} supports {done.protocol} at most, which current clients refuse"
+        return self._seen(done, (Problem("legacy_protocol", text),))
 
     def _with_more(self, seen: Seen, done: Handshake, server_name: str) -> Steps[Seen]:
         if not seen.certificates or not self._target.all_keys:
@@ -160,7 +170,9 @@ class _Attempts:
         context, _ = self._contexts.get(legacy, target.client_certificate, target.client_key)
         try:
             injected = yield from self._begin(wire)
-            done = yield from Session(wire, context, server_name, bool(target.starttls)).run(self._confirmed if target.client_certificate else None)
+            session = Session(wire, context, server_name, bool(target.starttls))
+            confirm = self._confirmed if target.client_certificate else None
+            done = yield from session.run(confirm, logs_in=target.starttls == "mysql")
             done.injected = done.injected or injected
             return done
         finally:

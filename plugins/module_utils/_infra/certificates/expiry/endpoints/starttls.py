@@ -11,9 +11,11 @@ from __future__ import annotations
 import re
 import socket
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from types import MappingProxyType
 from xml.sax.saxutils import quoteattr
 
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import mysql
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.wire import Steps, Stop, Wire, shown
 
 
@@ -130,9 +132,6 @@ def _postgres(wire: Wire, _: str) -> Steps[None]:
         raise _refused(wire, answer + wire.rest(), "SSLRequest")
 
 
-_MYSQL_SSL, _MYSQL_41, _MYSQL_SECURE = 0x800, 0x200, 0x8000
-
-
 def _mysql(wire: Wire, _: str) -> Steps[None]:
     """Protocol::SSLRequest, the answer to HandshakeV10 (MySQL's client/server protocol)."""
     header = yield from wire.exactly(4)
@@ -145,10 +144,11 @@ def _mysql(wire: Wire, _: str) -> Steps[None]:
     version, _end, behind = greeting[1:].partition(b"\0")
     if greeting[:1] != b"\x0a" or len(behind) < 15:
         raise _refused(wire, header + greeting, "the connection (MySQL greets first)")
-    if not int.from_bytes(behind[13:15], "little") & _MYSQL_SSL:  # after thread id (4), salt (8) and a filler (1)
+    if not int.from_bytes(behind[13:15], "little") & mysql.SSL:  # after thread id (4), salt (8) and a filler (1)
+        with suppress(OSError, Stop):
+            yield from mysql.log_in(wire, is_secure=False)
         raise Stop("starttls_refused", f"{wire.peer} (MySQL {shown(version)}) has TLS disabled")
-    request = (_MYSQL_SSL | _MYSQL_41 | _MYSQL_SECURE).to_bytes(4, "little") + (1 << 24).to_bytes(4, "little") + b"\x21" + bytes(23)
-    yield from wire.send(len(request).to_bytes(3, "little") + bytes([header[3] + 1 & 0xFF]) + request)
+    yield from wire.send(mysql.packet(header[3] + 1, mysql.introduction(is_secure=True)))
 
 
 _FEATURES = re.compile(rb"</(?:[\w-]+:)?features\s*>|<(?:[\w-]+:)?features\s*/>|<(?:[\w-]+:)?error\b|</(?:[\w-]+:)?stream\s*>")

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import flight
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import flight, mysql
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.wire import Steps, Stop, Wire, shown
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.problems import Problem
 
@@ -51,16 +51,19 @@ class Session:
         self._received = b""
         self._done = Handshake()
 
-    def run(self, confirm: Callable[[], float] | None = None) -> Steps[Handshake]:
+    def run(self, confirm: Callable[[], float] | None = None, logs_in: bool = False) -> Steps[Handshake]:
         """Perform the handshake and close the session. All errors are in the result.
 
         ``confirm``: returns the time until which the server may reject the client certificate.
+        ``logs_in``: the server is MySQL, which must see a login.
         """
         done = self._done
         try:
             yield from self._shake()
             done.protocol, done.cipher = self._tls.version() or "", (self._tls.cipher() or ("",))[0]
-            if confirm and done.protocol == "TLSv1.3":
+            if logs_in:
+                yield from self._log_in()
+            elif confirm and done.protocol == "TLSv1.3":
                 yield from self._confirmed(confirm())
         except Stop as stop:
             done.failure = stop.problem
@@ -75,6 +78,28 @@ class Session:
                     self._tls.unwrap()
             yield from self._wire.send(self._outgoing.read())
         return done
+
+    def send(self, data: bytes) -> Steps[None]:
+        self._tls.write(data)
+        yield from self._wire.send(self._outgoing.read())
+
+    def exactly(self, size: int) -> Steps[bytes]:
+        read = b""
+        while len(read) < size:
+            try:
+                data = self._tls.read(size - len(read))
+                read += data
+            except ssl.SSLWantReadError:
+                data = yield from self._wire.receive()
+                self._incoming.write(data)
+            if not data:
+                raise ConnectionResetError
+        return read
+
+    def _log_in(self) -> Steps[None]:
+        """Only an alert is a failure: with TLS 1.3, that is how the server rejects a client certificate."""
+        with suppress(TimeoutError, ConnectionError, ssl.SSLZeroReturnError):
+            yield from mysql.log_in(self, is_secure=True)
 
     def _sent_chain(self) -> tuple[bytes, ...]:
         message = getattr(self._tls, "certificate_message", None)  # of contexts.py, for an old Python
@@ -131,8 +156,11 @@ class Session:
         peer = self._wire.peer
         if isinstance(error, TimeoutError):
             return Problem("timeout", f"{peer} accepted the connection, but did not {'continue' if self._received else 'answer'} the TLS handshake in time")
+        if not isinstance(error, ssl.SSLError) and self._received:
+            return Problem("reset", f"{peer} closed the connection during the TLS handshake")
         if not isinstance(error, ssl.SSLError):
-            return Problem("reset", f"{peer} closed the connection {'during' if self._received else 'at the beginning of'} the TLS handshake")
+            hint = "" if self._after_plain else "; if it begins in plain text, as PostgreSQL and LDAP do, set starttls"
+            return Problem("reset", f"{peer} closed the connection at the beginning of the TLS handshake{hint}")
         if error.reason == "BAD_SIGNATURE":
             return Problem("wrong_key", f"{peer} signs the handshake with a key that does not belong to its certificate")
         alert = self._done.seen.alert
@@ -150,5 +178,7 @@ def chain(tls: ssl.SSLObject, method: str) -> tuple[bytes, ...]:
 
 
 def _hint(data: bytes) -> str:
+    if data[3:5] in (b"\0\x0a", b"\0\xff"):  # the first packet of MySQL: a greeting, or an error
+        return "; for MySQL or MariaDB, set starttls: mysql, or the server will block this host after some checks"
     protocol = next((name for greeting, name in _GREETINGS.items() if data.startswith(greeting)), None)
     return f"; for {protocol}, set starttls" if protocol else ""

@@ -216,7 +216,7 @@ def test_starttls(zoo: Zoo, protocol: str) -> None:
     (row,) = take(zoo, at(zoo, protocol, starttls=protocol.partition(",")[0]))
     assert (row.verdict, row.problems, len(row.certificates)) == (Verdict.OK, (), 2)
     assert row.labels["starttls"] == protocol.partition(",")[0]
-    assert zoo.visits[protocol] - before == 4
+    assert zoo.visits[protocol] - before == (1 if protocol == "mysql" else 4)
 
 
 @pytest.mark.parametrize("animal", REFUSALS)

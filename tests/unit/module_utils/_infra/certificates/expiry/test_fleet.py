@@ -119,26 +119,23 @@ def test_hosts_that_share_a_report_keep_the_rows_of_each_other(tmp_path: Path) -
     assert (second.verdict, "several hosts write" in second.warnings[0]) == ("ok", True)
 
 
-def test_a_run_warns_exactly_if_the_default_fraction_changes_the_time_to_renew() -> None:
-    chance, warned = random.Random(45), set()
+def test_written_days_count_unless_a_fraction_is_written_too() -> None:
+    chance = random.Random(45)
     for _ in range(40):
         days, lifetime = chance.randint(14, 70), chance.choice([6, 47, 90, 200, 398])
         text = pki.issue("a", begins=NOW, ends=NOW + lifetime * DAY).pem.decode()
-        fraction = chance.choice([{}, {}, {"fraction": 0.2}])
-        result = expiry.look(content=text, thresholds={"warning": {"days": days, **fraction}})
-        is_later = result.certificates[0]["renew_at"] != f"{NOW + (lifetime - days) * DAY:%Y-%m-%dT%H:%M:%SZ}"
-        assert bool(result.warnings) is (is_later and not fraction)
-        warned.add(bool(result.warnings))
-    assert warned == {True, False}
+        fraction = chance.choice([{}, {}, {"fraction": 0.5}])
+        entry = {"text": text, "thresholds": {"warning": {"days": days}}}
+        result = expiry.look(content=[entry], thresholds={"warning": fraction})
+        left = min(days, lifetime * fraction.get("fraction", 1))
+        assert result.certificates[0]["renew_at"] == f"{NOW + (lifetime - left) * DAY:%Y-%m-%dT%H:%M:%SZ}"
+        assert not result.warnings
 
 
-def test_the_warning_names_the_place_of_the_days() -> None:
-    entry = {"text": GOOD.pem.decode(), "thresholds": {"warning": {"days": 45}}}
-    (warning,) = expiry.look(content=[entry]).warnings
-    assert warning.startswith("content[0].thresholds.warning: the default fraction")
-    assert "135 d" in warning
-    assert not expiry.look(content=[entry], thresholds={"warning": {"fraction": 0.25}}).warnings
-    assert not expiry.look(content=pki.issue("a", begins=NOW, ends=NOW + 6 * DAY).pem.decode()).warnings
+def test_days_for_critical_alone_count_too() -> None:
+    text = pki.issue("a", begins=NOW - 38 * DAY, ends=NOW + 9 * DAY).pem.decode()
+    assert expiry.look(content=text).verdict == "warning"
+    assert expiry.look(content=text, thresholds={"critical": {"days": 10}}).verdict == "critical"
 
 
 def test_a_missing_package_is_named_with_its_command(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -120,11 +120,11 @@ def test_what_is_said_twice_is_looked_at_once() -> None:
 
 def test_thresholds_are_laid_over_each_other() -> None:
     request = asked(thresholds={"warning": {"days": 20}}, files=[{"path": "/x", "thresholds": {"critical": {"days": 3}}}], own=[{"path": "/o"}])
-    assert request.thresholds == Thresholds(Threshold(1 / 3, 20), DEFAULT.critical)
-    assert request.files[0].thresholds == Thresholds(Threshold(1 / 3, 20), Threshold(1 / 6, 3))
+    assert request.thresholds == Thresholds(Threshold(1, 20), DEFAULT.critical)
+    assert request.files[0].thresholds == Thresholds(Threshold(1, 20), Threshold(1, 3))
     assert request.own[0].thresholds is None
     request = asked(kubernetes=[{"kubeconfig": "/k", "thresholds": {"warning": {"days": 40}}}])
-    assert request.kubernetes[0].thresholds == Thresholds(Threshold(1 / 3, 40), DEFAULT.critical)
+    assert request.kubernetes[0].thresholds == Thresholds(Threshold(1, 40), DEFAULT.critical)
 
 
 def test_verify_false_is_the_default_of_endpoints() -> None:

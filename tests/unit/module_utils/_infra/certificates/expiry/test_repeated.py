@@ -9,7 +9,8 @@ from dataclasses import asdict
 from itertools import permutations
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Verdict, worst
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.endpoint_spec import endpoints
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Verdict, worst
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
 from support import expiry, pki, tls_zoo
 from support.pki import DAY, NOW
@@ -69,11 +70,18 @@ def test_the_worst_verdict_of_any_entries_stays(zoo, tmp_path, option):
         assert verdicts(joined({f"host{number}": result for number, result in enumerate(results)})) == expected, some
 
 
-def test_an_entry_that_turns_verification_off_for_another_gets_a_warning(zoo):
+@pytest.mark.parametrize("by_default", [True, False])
+def test_no_entry_turns_a_check_off_for_another(zoo, tmp_path, by_default):
     plain = {"host": "127.0.0.1", "port": zoo.ports["due"], "server_name": tls_zoo.NAME}
-    lenient = plain | {"verify": False}
-    for entries, warns in (([plain, lenient], True), ([lenient, plain], True), ([lenient, lenient], False)):
-        assert any("listed twice" in text for text in expiry.look(endpoints=entries).warnings) == warns
+    entries = [plain, plain | {"verify": False}, plain | {"verify": True}, plain | {"verify": False, "all_keys": False}]
+    (tmp_path / "root").write_bytes(pki.authority("Stranger").pem)
+    given = {"verify": by_default, "ca_file": f"{tmp_path}/root"}
+    alone = [Verdict(expiry.look(endpoints=[entry], **given).verdict) for entry in entries]
+    assert {str(verdict) for verdict in alone} == {"warning", "critical"}
+    for first, second in permutations(range(len(entries)), 2):
+        both = [entries[first], entries[second]]
+        assert verdicts(expiry.look(endpoints=both, **given)) == [str(worst([alone[first], alone[second]]))]
+        assert any(each.all_keys for each in endpoints(both, DEFAULT, by_default))
 
 
 def test_a_check_that_has_seen_less_replaces_none(zoo):
