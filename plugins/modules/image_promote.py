@@ -73,7 +73,9 @@ options:
               - A version has two or more numbers, with or without C(v). Beside C(1.4.9), the tag C(1.4) is no version.
             type: str
           newest:
-            description: Takes only so many of the highest versions. It does not look at the age of images.
+            description: >-
+              Takes only so many of the highest versions. Digits in a suffix count as numbers, so C(-rc11) is higher
+              than C(-rc9). It does not look at the age of images.
             type: int
           prereleases:
             description:
@@ -82,8 +84,8 @@ options:
             type: bool
   referrers:
     description:
-      - V(carry) copies all referrers of the image. If that fails, the tag is not set. If the tag already points at the image, its referrers are not checked
-        again.
+      - V(carry) copies all referrers of the image. If that fails, the tag is not set. If the tag already points at the
+        image, it copies the referrers that were added since, unless O(publish) limits the tags.
       - V(require) also fails (reason C(policy_refused)) if the image has neither referrers nor embedded attestations as created by docker buildx. If the
         image is already at the destination, referrers added since then are copied.
       - V(ignore) copies only the image.

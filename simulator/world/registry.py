@@ -130,14 +130,21 @@ class _Handler(BaseHTTPRequestHandler):
             elif kind == "referrers":
                 self._referrers(name, rest)
             elif kind == "tags":
-                tags = sorted(tag for image in self.front.images.all(name) for tag in image.tags)
-                self._answer(200, json.dumps({"name": name, "tags": tags}).encode())
+                self._tags(name)
             elif self.command == "DELETE" and not rest.startswith("uploads/"):
                 self._error(405, "UNSUPPORTED", "The operation is unsupported.")
             else:
                 self._pass(self._blob_target())
         except (WorldError, OSError) as error:
             self._error(503, "UNAVAILABLE", f"The registry behind the simulated ECR: {error}")
+
+    def _tags(self, name: str) -> None:
+        """ECR takes ``last`` for a token of its own: github.com/lajstrom/lajstrom, docs/registries/ecr.md."""
+        if "last" in parse_qs(urlsplit(self.path).query):
+            self._error(405, "UNSUPPORTED", "Invalid next token provided")
+            return
+        tags = sorted(tag for image in self.front.images.all(name) for tag in image.tags)
+        self._answer(200, json.dumps({"name": name, "tags": tags}).encode())
 
     def _manifest(self, repository: Repository, target: str) -> None:
         images = self.front.images

@@ -27,6 +27,7 @@ _OPERATORS: dict[str, Callable[[Any, Any], bool]] = {
     "=": operator.eq,
 }
 _BOUND = re.compile(rf"[\s,]*(?P<operator>{'|'.join(_OPERATORS)})\s*{_VERSION}(?:[\s,]+|\Z)")
+_FIELD = re.compile(r"[0-9]+|[A-Za-z]+|\A[.-]+\Z")
 _USUAL_NUMBERS = 3
 
 
@@ -72,5 +73,6 @@ def parse(text: str) -> tuple[Bound, ...]:
 
 
 def _version(found: re.Match[str]) -> Version:
-    suffix = tuple(found["suffix"].split(".")) if found["suffix"] else ()
+    """Give each number of a suffix its own field. By Semantic Versioning, rc11 is one word, which comes before rc9."""
+    suffix = tuple(_FIELD.findall(found["suffix"] or ""))
     return Version(tuple(map(int, found["core"].split("."))), suffix)

@@ -179,7 +179,8 @@ class Registry(Blobs):
             url, absent = _next_page(response), ()
             if not url and page and len(page) % _PAGE_MULTIPLE == 0:
                 # The page looks full. Some registries and proxies do not announce the next page, and some do not support pages.
-                url, absent = f"{first}&{urlencode({'last': page[-1]})}", (400, 404)
+                # ECR announces its pages, and answers 405 to any `last` but its own tokens.
+                url, absent = f"{first}&{urlencode({'last': page[-1]})}", (400, 404, 405)
             if url and most is not None and len(found) >= most:
                 raise Conflict(f"{self.host}/{repository} has more than {most} tags", host=self.host)
         return list(found)

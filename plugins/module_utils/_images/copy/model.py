@@ -30,7 +30,10 @@ class Image:
 
 @dataclass(frozen=True)
 class Request:
-    """``referrers``: carry, require (also for images that already exist) or ignore the attachments of an image."""
+    """``referrers``: carry, require (also for images that already exist) or ignore the attachments of an image.
+
+    ``catches_up``: carry them also to an image that already exists, since a source may be signed after it was copied.
+    """
 
     images: tuple[Image, ...]
     access: Access
@@ -38,6 +41,7 @@ class Request:
     immutable: bool = True
     moving_tags: frozenset[str] = frozenset()
     check_mode: bool = False
+    catches_up: bool = False
 
 
 @dataclass

@@ -26,7 +26,10 @@ def request(params: Mapping[str, Any], access: Access, check_mode: bool) -> Requ
     for tag in params["moving_tags"]:
         check_tag(tag)
     images = tuple(_as_published(image, params.get("publish", "all"), params["moving_tags"]) for image in images)
-    return Request(images, access, params["referrers"], params["immutable"], frozenset(params["moving_tags"]), check_mode)
+    moving = frozenset(params["moving_tags"])
+    # A promotion in several steps has copied the attachments that its gates have judged.
+    catches_up = params.get("publish", "all") == "all"
+    return Request(images, access, params["referrers"], params["immutable"], moving, check_mode, catches_up)
 
 
 def _as_published(image: Image, publish: str, moving: Sequence[str]) -> Image:

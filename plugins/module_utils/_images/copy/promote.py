@@ -99,10 +99,11 @@ class _Work:
         wanted = tags.to_set(self.request, self.image, source.digest, self.before)
         if len(wanted) < len(self.image.tags):
             self._note_present(source)
-        if not wanted and self.request.referrers != REQUIRE:
+        catches_up = self.request.catches_up and self._needs_referrers
+        if not wanted and self.request.referrers != REQUIRE and not catches_up:
             return UNCHANGED
         early = attachments.start(self.session, self._source, self.image.source.repository, source.digest) if self._needs_referrers else None
-        whole = Tree(((tree.parse(source),),)) if self._same_repository and not self._needs_referrers else self._read(source)
+        whole = self._tree(source, is_there=not wanted)
         finding = self._find(whole, early)
         transfer = Transfer(self.session, self._source, self.image.source.repository, self._destination, self.image.destination.repository, self.done)
         if twin := transfer.arrivals.origin(source.digest):
@@ -158,6 +159,15 @@ class _Work:
         """Let other repositories mount from this destination, which has the image already."""
         digests = [source.digest, *(blob.digest for blob in tree.parse(source).blobs)]
         self.session.arrivals(self.image.destination.registry).note(self.image.destination.repository, digests)
+
+    def _tree(self, source: Manifest, is_there: bool) -> Tree:
+        """Read an image that is there already from the destination: a source may count each manifest as a pull."""
+        if self._same_repository and not self._needs_referrers:
+            return Tree(((tree.parse(source),),))
+        if is_there and self.request.referrers != REQUIRE:
+            repository = self.image.destination.repository
+            return tree.read(self.session, self._destination, repository, [source], partly=True)[0]
+        return self._read(source)
 
     def _read(self, source: Manifest) -> Tree:
         """Read the whole image. Within one repository, missing parts do not matter."""

@@ -364,3 +364,11 @@ def test_an_image_of_another_registry_has_a_stand_in(fake: FakeRegistry, tmp_pat
 
         assert asked("team/tool/manifests/v1.3.2") == asked("team/tool/manifests/v9") == asked(f"team/tool/manifests/{digest}") == (200, digest)
         assert asked("team/tool/manifests/v1", HOST) == asked("team/other/manifests/v1") == asked("stand-in/manifests/v1") == (404, "")
+
+
+def test_a_list_of_tags_that_looks_like_a_full_page(world: World, ecr: Any, tmp_path: Path) -> None:
+    ecr.create_repository(repositoryName="orders")
+    tags = [f"v{number:02}" for number in range(50)]
+    with opened(world) as registry:
+        push_layout(registry, image(tmp_path / "1", b"one"), "orders", tags)
+        assert registry.tags("orders") == tags

@@ -118,7 +118,8 @@ def test_a_task_keeps_a_repository_in_step(mirror):
     signed = [(image["source"].rpartition(":")[2], len(image["referrers"])) for image in done["images"]]
     assert signed == [("v1.1.0", 1), ("v1.2.0", 1)]
     again = task(entry)
-    assert (again["changed"], again["requests"]) == (False, 5)
+    assert (again["changed"], again["requests"]) == (False, 16), "it looks for later signatures"
+    assert task(entry, referrers="ignore")["requests"] == 5
     images.layered(source, "app", [b"base", b"next"], "v1.3.0")
     assert [image["state"] for image in task(entry)["images"]] == ["unchanged", "changed"]
     assert own_tags(destination) == ["v1.1.0", "v1.2.0", "v1.3.0"]
@@ -160,3 +161,25 @@ def test_entries_that_conflict_are_refused_before_any_write(mirror):
     ):
         assert words in task(*entries, **options)["msg"]
     assert not destination.requests or destination.count("GET") == destination.count()
+
+
+@pytest.mark.parametrize("form", ["rc{}", "rc-{}", "rc.{}", "beta{}-alpine", "alpine3.{}", "r{}", "{}-debian12"])
+def test_numbers_in_a_suffix_count_as_numbers(form):
+    numbers = sorted({9, 11, *random.Random(form).sample(range(300), 8)})
+    tags = [f"v1.0.1-{form.format(number)}" for number in numbers]
+    assert Selector.read({"newest": 3, "prereleases": True}).choose(tags) == tags[-3:]
+    assert Selector.read({"versions": f">{tags[2]}"}).choose(tags) == tags[3:]
+
+
+def test_a_mirror_gets_a_signature_that_comes_after_the_image():
+    with serve() as source, serve() as mirror:
+        digest = images.image(source, tag="v1.0.0")
+        entry = {"source": f"{source.host}/app", "destination": f"{mirror.host}/prod/app", "select": {"newest": 1}}
+
+        def changes(**more):
+            return run("image_promote", images=[entry], plain_http=[source.host, mirror.host], **more)["changed"]
+
+        assert (changes(), changes()) == (True, False)
+        images.refer(source, "app", digest)
+        assert (changes(referrers="ignore"), changes(), changes()) == (False, True, False)
+        assert len(images.listed(mirror, digest)) == 1
