@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import http.client
 import io
 import math
 import socket
@@ -15,18 +16,27 @@ class Deadline:
     """Begins when it is created. ``silence``: the longest wait for further bytes."""
 
     def __init__(self, seconds: float, silence: float = math.inf) -> None:
-        self._end, self._silence = time.monotonic() + seconds, silence
+        self._end, self.silence = time.monotonic() + seconds, silence
 
     def limit(self, connection: socket.socket) -> None:
         """Give the next operation on a socket the time that is left. Raise ``TimeoutError`` if there is none."""
         left = self._end - time.monotonic()
         if left <= 0:
             raise TimeoutError("timed out")
-        connection.settimeout(min(left, self._silence))
+        connection.settimeout(min(left, self.silence))
 
     def reader(self, connection: socket.socket) -> io.BufferedReader:
         """Return the incoming bytes of a socket, which stays open until the reader is closed."""
         return io.BufferedReader(_Timed(connection, self))
+
+
+class TimedResponse(http.client.HTTPResponse):
+    """A response whose every byte counts against the deadline: the head, the framing of chunks, and the body."""
+
+    def __init__(self, sock: socket.socket, method: str | None = None, *, deadline: Deadline) -> None:
+        super().__init__(sock, method=method)
+        self.fp.close()
+        self.fp = deadline.reader(sock)
 
 
 class _Timed(io.RawIOBase):

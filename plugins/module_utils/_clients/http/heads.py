@@ -4,14 +4,12 @@
 
 from __future__ import annotations
 
-import http.client
 import io
 import re
-import socket
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import HEAD_BYTES
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.deadline import Deadline
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.deadline import TimedResponse
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.response import LargeHead
 
 _INTERIM = re.compile(rb"HTTP/1\.\d 1(?!01)\d\d")
@@ -21,13 +19,8 @@ _MOST_HEADERS = 90
 _LONGEST_LINE = 1 << 16
 
 
-class FinalResponse(http.client.HTTPResponse):
+class FinalResponse(TimedResponse):
     """The response after all interim ones. Of very many headers, it has those that Slipway reads, and the first."""
-
-    def __init__(self, sock: socket.socket, method: str | None = None, *, deadline: Deadline) -> None:
-        super().__init__(sock, method=method)
-        self.fp.close()
-        self.fp = deadline.reader(sock)
 
     def begin(self) -> None:
         self.fp = io.BufferedReader(_Rejoined(_final_head(self.fp), self.fp))

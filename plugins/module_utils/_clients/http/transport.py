@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import http.client
 import io
+import math
 import socket
 import ssl
 import threading
@@ -17,14 +18,15 @@ import traceback
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, contextmanager
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from typing import IO
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFEST
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import proxies, reasons, urls, verifying
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.deadline import Deadline, TimedResponse
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.messages import Body, Request, Response, Sink
 
 CHUNK = 1 << 20
@@ -36,6 +38,7 @@ _BROKEN = (ConnectionError, http.client.HTTPException, TimeoutError, OSError)
 PLAIN_HTTP_HINT = "; the request was sent without TLS, because plain_http lists this host"
 
 _Connection = http.client.HTTPConnection
+_Chunks = Generator[bytes, None, None]
 _Target = tuple[str, str]  # scheme, host:port
 
 
@@ -122,7 +125,13 @@ class Pool:
             self.limit(connection, ends, first=not reused)
             # Never send a generated body twice: the registry may have kept its beginning.
             again = reused and not isinstance(request.body, Body)
-            return Answering(self, target, connection, self._exchange(connection, request, again, ends), request, ends)
+            # A server or a proxy that accepts a connection and then stays silent is given up early.
+            is_first = not reused and request.body is None
+            deadline = Deadline(ends - self._clock(), silence=_CONNECT_TIMEOUT if is_first else math.inf)
+            connection.response_class = partial(TimedResponse, deadline=deadline)  # type: ignore[assignment]
+            answer = self._exchange(connection, request, again, ends)
+            deadline.silence = math.inf
+            return Answering(self, target, connection, answer, request, ends)
         except BaseException:
             connection.close()
             raise
@@ -131,13 +140,13 @@ class Pool:
         parts = urlsplit(request.url)
         path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
         headers = {"User-Agent": "slipway", **request.headers}
-        body: IO[bytes] | Iterable[bytes] | bytes | None
+        body: Iterable[bytes] | bytes | None
         if isinstance(request.body, Path):
             headers["Content-Length"] = str(request.body.stat().st_size)
-            body = request.body.open("rb")
+            body = self._limited(connection, _chunks_of(request.body), ends)
         elif isinstance(request.body, Body):
             headers["Content-Length"] = str(request.body.size)
-            body = self._limited(connection, request.body, ends)
+            body = self._limited(connection, request.body.chunks(), ends)
         else:
             body = request.body
             if body is None and request.method in ("POST", "PUT", "PATCH"):
@@ -153,11 +162,11 @@ class Pool:
         except (http.client.RemoteDisconnected, http.client.CannotSendRequest, ConnectionError, ssl.SSLEOFError) as error:
             raise (_StaleError() if again else error) from error
         finally:
-            if isinstance(body, io.IOBase | Generator):
+            if isinstance(body, Generator):
                 body.close()
 
-    def _limited(self, connection: _Connection, body: Body, ends: float) -> Generator[bytes, None, None]:
-        with closing(body.chunks()) as chunks:
+    def _limited(self, connection: _Connection, chunks: _Chunks, ends: float) -> _Chunks:
+        with closing(chunks):
             for chunk in chunks:
                 self.limit(connection, ends)
                 yield chunk
@@ -231,6 +240,11 @@ class Answering:
         if self._held:
             self._held = False
             self._connection.close()
+
+
+def _chunks_of(file: Path) -> _Chunks:
+    with file.open("rb") as opened:
+        yield from iter(partial(opened.read, CHUNK), b"")
 
 
 class NotListening(Unreachable):
