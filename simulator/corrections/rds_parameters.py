@@ -35,6 +35,9 @@ KNOWN: dict[str, tuple[str, str]] = {
     "wal_sender_timeout": ("dynamic", "integer"),
     "work_mem": ("dynamic", "integer"),
 }
+DEFAULTS = {"rds.force_ssl": "1", "log_statement": "none", "rds.logical_replication": "0"}
+"""RDS reports a parameter that is set to its default with the source of that default: see the read of the resource in
+github.com/hashicorp/terraform-provider-aws, internal/service/rds/parameter_group.go."""
 FIXED = ("data_directory", "hba_file", "listen_addresses")
 
 
@@ -122,6 +125,7 @@ class Parameters:
 def _parameter(name: str, user: dict[str, Any] | None = None) -> dict[str, Any]:
     change, kind = KNOWN.get(name, ("static", "string"))
     shown = {"ParameterName": name, "ApplyType": change, "DataType": kind, "IsModifiable": name in KNOWN, "ApplyMethod": "pending-reboot", "Source": "system"}
-    if user:
+    shown |= {"ParameterValue": DEFAULTS[name]} if name in DEFAULTS else {}
+    if user and user.get("ParameterValue", "") != DEFAULTS.get(name):
         shown |= {"Source": "user", "ParameterValue": user.get("ParameterValue", ""), "ApplyMethod": user.get("ApplyMethod", "pending-reboot")}
     return shown

@@ -109,7 +109,7 @@ def test_parameters(rds: Any) -> None:
     rds.modify_db_parameter_group(**change("max_connections", "pending-reboot"))
     assert shop(rds)["DBParameterGroups"][0]["ParameterApplyStatus"] == "pending-reboot"
     by_user = rds.describe_db_parameters(DBParameterGroupName="shop", Source="user")["Parameters"]
-    assert {each["ParameterName"] for each in by_user} == {"rds.force_ssl", "max_connections"}
+    assert {each["ParameterName"] for each in by_user} == {"max_connections"}, "1 is the default of rds.force_ssl"
     rds.reset_db_parameter_group(DBParameterGroupName="shop", ResetAllParameters=True)
     assert rds.describe_db_parameters(DBParameterGroupName="shop", Source="user")["Parameters"] == []
     refused(rds.describe_db_parameters, "DBParameterGroupNotFound", DBParameterGroupName="none")

@@ -61,7 +61,7 @@ def read(aws: Aws, request: Request) -> InstanceResources:
         subnet_group_tags=names(subnets, "DBSubnetGroupArn"),
         parameter_group=group,
         parameter_group_tags=names(group, "DBParameterGroupArn"),
-        parameters=_parameters(aws, request.parameter_group) if group else {},
+        parameters=_parameters(aws, request) if group else {},
         groups=tuple(sorted(ours)),
         others=() if request.present else tuple(each for each in instances(aws) if each["DBInstanceIdentifier"] != request.name),
     )
@@ -115,9 +115,12 @@ def _subnet_group(aws: Aws, name: str) -> dict[str, Any] | None:
     return answer["DBSubnetGroups"][0] if answer and answer["DBSubnetGroups"] else None
 
 
-def _parameters(aws: Aws, group: str) -> dict[str, str]:
-    found = aws.listed("rds", "describe_db_parameters", "Parameters", DBParameterGroupName=group, Source="user")
-    return {each["ParameterName"]: str(each["ParameterValue"]) for each in found if each.get("ParameterValue") is not None}
+def _parameters(aws: Aws, request: Request) -> dict[str, str]:
+    """Return the parameters that were set or are requested. RDS does not count one with its default value as set."""
+    found = aws.listed("rds", "describe_db_parameters", "Parameters", DBParameterGroupName=request.parameter_group)
+    ours = [each for each in found if each.get("Source") == "user" or each["ParameterName"] in request.parameters]
+    values = {each["ParameterName"]: each.get("ParameterValue") for each in ours}
+    return {name: str(value) for name, value in values.items() if value is not None}
 
 
 def _tags(aws: Aws, arn: str) -> dict[str, str]:

@@ -83,10 +83,11 @@ def test_made_and_then_left_alone(rds: Account) -> None:
     assert found["StorageEncrypted"] is True
     assert found["DeletionProtection"] is True
     assert {each["Key"]: each["Value"] for each in found["TagList"]} == TAGS
-    set_by_us = rds.client("rds").describe_db_parameters(DBParameterGroupName="shop-prod-postgres17", Source="user")["Parameters"]
+    listed = rds.client("rds").describe_db_parameters(DBParameterGroupName="shop-prod-postgres17")["Parameters"]
+    assert [each["ParameterValue"] for each in listed if each["ParameterName"] == "rds.force_ssl"] == ["1"]
+    set_by_us = [each for each in listed if each["Source"] == "user"]
     values = {each["ParameterName"]: (each["ParameterValue"], each["ApplyMethod"]) for each in set_by_us}
     assert values == {
-        "rds.force_ssl": ("1", "immediate"),
         "log_connections": ("1", "immediate"),
         "log_min_duration_statement": ("500", "immediate"),
         "max_connections": ("200", "pending-reboot"),
@@ -317,3 +318,10 @@ def test_wrong_input(rds: Account, wrong: dict[str, Any], says: str) -> None:
         with rds.counted() as calls, pytest.raises(InvalidInput, match=says):
             rds.run(check=check, **wanted(rds, **wrong))
         assert rds.writes(calls) == []
+
+
+def test_a_parameter_with_its_default_value_is_set_once(rds: Account) -> None:
+    for value in ("ddl", "none"):
+        asked = wanted(rds, parameters={"log_statement": value})
+        assert rds.run(**asked).changed
+        assert not rds.run(**asked).changed
