@@ -34,7 +34,7 @@ _PLACE = r"""
     type: int
     default: 8
 requirements:
-  - boto3 >= 1.40
+  - boto3 >= 1.43.119
 """
 
 

@@ -9,6 +9,8 @@
     subnets: [(known after apply), (known after apply)]
     endpoint: "{{ __eks_endpoint }}"
     service_cidr: "{{ eks_service_cidr }}"
+    # Only a recent boto3 knows the setting for the Gateway API.
+    auto_mode: "{{ {'enabled': true, 'gateway_api': true} if eks_nodes == 'auto' else omit }}"
     tags: &tags "{{ __eks_tags }}"
   check_mode: true
   changed_when: false

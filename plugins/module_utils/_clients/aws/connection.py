@@ -144,6 +144,11 @@ class Aws:
                 self._clients[service] = self._connect(service)
             return self._clients[service]
 
+    def require(self, service: str, shape: str, member: str) -> None:
+        """Raise ``Missing`` unless botocore knows a field. It would refuse to send it, and drop it from answers."""
+        if member not in self.client(service).meta.service_model.shape_for(shape).members:
+            raise Missing(f"AWS {service} needs the field {member}, which botocore does not know; {errors.OUTDATED}")
+
     def signed(self, service: str, path: str) -> tuple[str, dict[str, str]]:
         """Return the URL and the headers of a GET for which boto3 has no call. The headers are credentials."""
         meta = self.client(service).meta

@@ -52,6 +52,7 @@ _THROTTLED = re.compile(r"\w*(Throttl|RequestLimitExceeded|TooManyRequests|SlowD
 _BUSY = re.compile(r"Internal\w*|Service(Unavailable|Failure)\w*|Server(Exception|Error|Unavailable)|Unavailable|RequestTimeout\w*")
 NEVER_SENT = ("ConnectTimeoutError", "EndpointConnectionError", "ProxyConnectionError", "SSLError")  # botocore's, for a request that did not reach AWS
 _NO_ANSWER = (*NEVER_SENT, "ConnectionClosedError", "ConnectionError", "ReadTimeoutError")
+OUTDATED = "the installed boto3 may be too old: pip install --upgrade 'boto3>=1.43.119'"
 _QUOTED = re.compile(r"value: .*?, (?=type:|valid)", re.DOTALL)
 
 
@@ -110,6 +111,8 @@ def _local_error(error: Exception, what: str, kind: str) -> SlipwayError:
         return InvalidInput(f"{what}: the AWS configuration has no such profile; correct its name")
     if kind in ("NoRegionError", "InvalidRegionError"):
         return InvalidInput(f"{what}: the region is missing or invalid; set region")
+    if kind == "ParamValidationError" and "Unknown parameter" in str(error):
+        return InvalidInput(f"{what}: {_QUOTED.sub('', str(error)).strip()}; {OUTDATED}")
     if kind in ("ParamValidationError", "UnknownParameterError", "MissingParametersError"):
         return InvalidInput(f"{what}: {_QUOTED.sub('', str(error)).strip()}")
     if kind in _NO_ANSWER:

@@ -67,6 +67,8 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     if params["state"] == "absent":
         before, warnings, actions = _remove(aws, wanted, check_mode)
         return Result(before, {}, actions, name=wanted.name, warnings=warnings)
+    if "gateway_api" in (wanted.settings.get("auto_mode") or {}):
+        aws.require("eks", "ElasticLoadBalancing", "gatewayApi")
     found = find(aws, wanted.name)
     if found:
         _refuse_foreign(aws, wanted.name, wanted.tags, found.get("tags") or {})

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Missing, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from support.eks_core import TAGS, Rig
 
@@ -490,3 +491,9 @@ def test_without_a_version_a_new_cluster_gets_the_newest_and_an_existing_one_kee
     rig.ensure()
     with rig.nothing_written():
         assert rig.ensure(version=None).version == "1.34"
+
+
+def test_an_old_boto3_is_named_in_check_mode(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("botocore.model.ServiceModel.shape_for", lambda *_: SimpleNamespace(members={}))
+    with pytest.raises(Missing, match=r"gatewayApi.*boto3>=1\.43\.119"):
+        rig.ensure(check=True, auto_mode={"enabled": True, "gateway_api": True})
