@@ -21,6 +21,7 @@ from simulator.world.alb.model import FINALIZER, ROUTE, Snapshot, owner
 from simulator.world.alb.rules import configuration, rules, service_name
 from simulator.world.alb.traefik import Listener, Traefik
 from simulator.world.cluster import Cluster, NotFoundError, Object
+from simulator.world.events import event
 from simulator.world.places import Place, Places
 
 PROVISIONING = timedelta(seconds=90)
@@ -53,7 +54,7 @@ class _Balancer:
 
 @dataclass
 class Controller:
-    """Reconciles Gateways with their load balancers. It writes a Gateway's problems into its status."""
+    """Reconciles Gateways with their load balancers. It reports a Gateway's problems in events."""
 
     cluster: Cluster
     elb: Elb
@@ -63,6 +64,7 @@ class Controller:
     def __post_init__(self) -> None:
         self._targets = targets.Targets(self.cluster)
         self._in_use = True
+        self._problems: dict[str, str] = {}
 
     def stop(self) -> None:
         for balancer in self._balancers.values():
@@ -113,6 +115,10 @@ class Controller:
         except UnmetError as error:
             known = self._balancers.get(key)
             view = status.View(known.dns_name if known else "", problem=str(error))
+        if view.problem and view.problem != self._problems.get(metadata["uid"]):
+            text = f"Failed deploy model due to {view.problem}"
+            self.cluster.create(event(gateway, "simulated-elb", "FailedDeployModel", text, warning=True))
+        self._problems[metadata["uid"]] = view.problem
         self._say(gateway, status.of_gateway(gateway, view, attached))
 
     def _provide(self, snapshot: Snapshot, gateway: Object, attached: list[Attached], urls: Mapping[Any, list[str]]) -> status.View:

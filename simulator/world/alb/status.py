@@ -35,7 +35,12 @@ def of_class(live: Object) -> dict[str, Any]:
 def of_gateway(live: Object, view: View, attached: Iterable[Attached]) -> dict[str, Any]:
     counts = Counter(each.listener for each in attached)
     if view.problem:
-        conditions = [_condition(live, "Accepted", False, "Invalid", view.problem), _condition(live, "Programmed", False, "Invalid", view.problem)]
+        # The cause is only in an event, and Programmed stays as it was (controllers/gateway/gateway_controller.go).
+        before = (live.get("status") or {}).get("conditions") or []
+        programmed = [each for each in before if each["type"] == "Programmed"]
+        unseen = _condition(live, "Programmed", None, "Pending", "Waiting for controller")
+        refused = _condition(live, "Accepted", False, "Invalid", "Check Gateway Events for more information.")
+        conditions = [refused, *(programmed or [unseen])]
     elif view.active:
         conditions = [_condition(live, "Accepted", True, "Accepted"), _condition(live, "Programmed", True, "Programmed", view.arn)]
     else:

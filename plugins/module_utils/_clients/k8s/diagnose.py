@@ -29,7 +29,7 @@ def findings(live: Object, judged: Verdict, snapshot: PodSnapshot) -> list[Findi
     if live["kind"] == "PersistentVolumeClaim":
         found += _claim_findings(live, snapshot)
     if "gateway.networking.k8s.io" in live["apiVersion"]:
-        found += _gateway_findings(live, judged)
+        found += _gateway_findings(live, judged, snapshot)
     if live["apiVersion"] == openshift.ROUTES and _is_refused(live):
         step = "see its status: kubectl describe route"
         found.append(Finding(name_of(live), openshift.NOT_ADMITTED, judged.reason, step, 10, namespace_of(live)))
@@ -79,8 +79,12 @@ def _job_findings(live: Object, judged: Verdict, found: list[Finding], snapshot:
     return [job, *(f for f in found if f not in exits)]
 
 
+def _last_warning(live: Object, snapshot: PodSnapshot) -> Object | None:
+    return next((event for event in reversed(snapshot.events_of(live)) if event.get("type") == "Warning"), None)
+
+
 def _claim_findings(live: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
-    event = next((e for e in reversed(snapshot.events_of(live)) if e.get("type") == "Warning"), None)
+    event = _last_warning(live, snapshot)
     if event is not None:
         storage = live["spec"].get("storageClassName") or "the default"
         text = f"it has no volume: {event.get('message', '')}"
@@ -88,7 +92,14 @@ def _claim_findings(live: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
         yield Finding(name_of(live), "VolumeNotBound", text, step, 8, namespace_of(live), event=show(event))
 
 
-def _gateway_findings(live: Object, judged: Verdict) -> Iterator[Finding]:
+def _gateway_findings(live: Object, judged: Verdict, snapshot: PodSnapshot) -> Iterator[Finding]:
+    event = _last_warning(live, snapshot)
+    if event and condition(live, "Accepted").get("status") == "False":
+        # AWS's controller puts AWS's answer only into an event. It tries again, and some refusals pass within seconds.
+        text = f"its controller has not accepted it: {show(event)}"
+        step = "correct the setting or the limit that the event names, and run again"
+        yield Finding(name_of(live), "NotAccepted", text, step, 60, namespace_of(live), event=show(event))
+        return
     # Controllers report False while they still work on an object, so leave out reasons that only mean "not yet".
     if judged.state == "waiting" and "(" in judged.reason and not any(word in judged.reason for word in ("Pending", "Waiting")):
         step = "check the names, ports and namespaces it refers to, and which routes the gateway's listeners allow"

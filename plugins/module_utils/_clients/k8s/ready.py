@@ -182,6 +182,12 @@ def _by_condition(name: str) -> Callable[[Object], Verdict]:
     return judge
 
 
+def _gateway(live: Object) -> Verdict:
+    """If AWS refuses a change, its controller sets only Accepted to False. Programmed stays as it was."""
+    is_refused = condition(live, "Accepted").get("status") == "False"
+    return _by_condition("Accepted" if is_refused else "Programmed")(live)
+
+
 def _route(live: Object) -> Verdict:
     """Ask only the gateways that the route names: after it has left one, that status may stay for ever."""
     wanted, own = live["spec"].get("parentRefs") or [], live["metadata"].get("namespace")
@@ -246,7 +252,7 @@ PREDICATES: Mapping[str, Callable[[Object], Verdict]] = {
     "APIService.apiregistration.k8s.io": _by_condition("Available"),
     "HorizontalPodAutoscaler.autoscaling": _autoscaler,
     "GatewayClass.gateway.networking.k8s.io": _by_condition("Accepted"),
-    "Gateway.gateway.networking.k8s.io": _by_condition("Programmed"),
+    "Gateway.gateway.networking.k8s.io": _gateway,
     "HTTPRoute.gateway.networking.k8s.io": _route,
     "GRPCRoute.gateway.networking.k8s.io": _route,
     "Route.route.openshift.io": _openshift_route,

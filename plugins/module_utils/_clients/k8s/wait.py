@@ -27,6 +27,8 @@ OUTAGE_SECONDS = 120.0
 _LATE_OUTAGE_SECONDS = 15.0
 _BINDING_SECONDS = 120
 _RUNS_PODS = {"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "Pod"}
+_HAS_EVENTS = {*_RUNS_PODS, "PersistentVolumeClaim", "Gateway"}
+_SETTLING_SECONDS = 10
 
 
 @dataclass(frozen=True)
@@ -91,6 +93,18 @@ def until_ready(client: Client, targets: Iterable[Target], selector: str, progre
     return list(latest.values())
 
 
+def after_settings(client: Client, targets: list[Target], updated: Iterable[Key], selector: str) -> list[Target]:
+    """Read the Gateways again if the settings of their load balancer were updated.
+
+    Such settings have no status, and a Gateway's looks current until its controller has tried them.
+    """
+    gateways = [target for target in targets if target.key.kind == "Gateway"]
+    if not gateways or all(key.kind != "LoadBalancerConfiguration" for key in updated):
+        return targets
+    client.sleep(_SETTLING_SECONDS)
+    return [*(target for target in targets if target not in gateways), *_observe(client, gateways, selector)]
+
+
 def ready_within(client: Client, seconds: float, objects: Iterable[Object], selector: str, progress: Callable[[str], None]) -> list[Object]:
     """Run ``until_ready`` for live objects of built-in kinds, with a client that has no deadline of its own."""
     kinds = ((kind_of(each), each) for each in objects)
@@ -153,7 +167,7 @@ def _snapshot(client: Client, targets: list[Target]) -> PodSnapshot:
     """Read the pods, replica sets and events in the namespaces of the targets that are not ready."""
     running = sorted({t.key.namespace for t in targets if t.key.kind in _RUNS_PODS})
     deploying = sorted({t.key.namespace for t in targets if t.key.kind == "Deployment"})
-    eventful = sorted({t.key.namespace for t in targets if t.key.kind in _RUNS_PODS or t.key.kind == "PersistentVolumeClaim"})
+    eventful = sorted({t.key.namespace for t in targets if t.key.kind in _HAS_EVENTS})
     wanted = [(POD, n) for n in running] + [(REPLICA_SET, n) for n in deploying] + [(BY_NAME["Event"], n) for n in eventful]
     lists = client.map(lambda place: client.find(*place), wanted)
     found: dict[str, list[Object]] = {"Pod": [], "ReplicaSet": [], "Event": []}

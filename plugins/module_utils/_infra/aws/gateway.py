@@ -18,8 +18,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import GATEWAY, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import verdict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, GATEWAY, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import show
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, verdict
 
 _BROKEN = ("failed", "active_impaired")
 
@@ -55,7 +56,7 @@ def find(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
             if not check_mode:
                 raise NotFound(f"{what}: not found on {client.host}; apply it first")
             return Seen(None, "not found", done=True)
-        return _seen(aws, live)
+        return _seen(aws, client, live)
 
     found = look().value if check_mode else until_done(aws, what, look, params["timeout"])
     return found or UNKNOWN
@@ -71,11 +72,11 @@ def _client(kubeconfig: Path, check_mode: bool) -> Client | None:
         raise
 
 
-def _seen(aws: Aws, live: Object) -> Seen[Result | None]:
+def _seen(aws: Aws, client: Client, live: Object) -> Seen[Result | None]:
     addresses = [each["value"] for each in (live.get("status") or {}).get("addresses") or [] if each.get("value")]
     judged = verdict(live)
     if judged.state != "ready" or not addresses:
-        problems = list(_problems(live))
+        problems = [*_problems(live), *_refusal(client, live)]
         return Seen(None, f"without a load balancer: {'; '.join(problems) or judged.reason or 'its status has no address'}")
     balancer = _balancer(aws, addresses[0])
     if balancer is None:
@@ -103,11 +104,21 @@ def _problems(live: Object) -> Iterator[str]:
         ("", status.get("conditions")),
         *((f"listener {each['name']}: ", each.get("conditions")) for each in status.get("listeners") or []),
     ):
-        for condition in conditions or []:
-            bad = "True" if condition["type"] == "Conflicted" else "False"
-            if condition["status"] in (bad, "Unknown"):
-                message = f" ({condition['message']})" if condition.get("message") else ""
-                yield f"{where}{condition['type']} is {condition['status']}, {condition.get('reason') or 'no reason given'}{message}"
+        for told in conditions or []:
+            bad = "True" if told["type"] == "Conflicted" else "False"
+            if told["status"] in (bad, "Unknown"):
+                message = f" ({told['message']})" if told.get("message") else ""
+                yield f"{where}{told['type']} is {told['status']}, {told.get('reason') or 'no reason given'}{message}"
+
+
+def _refusal(client: Client, live: Object) -> list[str]:
+    """Return AWS's answer to the controller, which is only in an event."""
+    if condition(live, "Accepted").get("status") != "False":
+        return []
+    metadata = live["metadata"]
+    about = f"involvedObject.uid={metadata['uid']},type=Warning"
+    events = client.find(BY_NAME["Event"], metadata["namespace"], fields=about, optional=True)
+    return [show(event) for event in sorted(events, key=lambda event: event.get("lastTimestamp") or "")[-1:]]
 
 
 def target_groups(aws: Aws, balancer: str, addresses: AbstractSet[str]) -> list[str]:

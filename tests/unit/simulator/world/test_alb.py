@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import copy
 import json
 import socket
 import ssl
@@ -13,6 +14,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -228,12 +234,14 @@ def test_one_that_is_gone_without_a_word_is_cleared_away_too(world: Scene) -> No
         ),
     ],
 )
-def test_what_is_wrong_stands_in_the_conditions(world: Scene, spec: dict[str, Any], cause: str) -> None:
+def test_what_is_wrong_stands_only_in_an_event(world: Scene, spec: dict[str, Any], cause: str) -> None:
     put(world, world.certificate("shop.example.com"), **spec)
     world.look(1)
     conditions = {each["type"]: each for each in status(world)["conditions"]}
-    assert (conditions["Accepted"]["status"], conditions["Programmed"]["status"]) == ("False", "False")
-    assert cause in conditions["Programmed"]["message"]
+    assert (conditions["Accepted"]["status"], conditions["Programmed"]["status"]) == ("False", "Unknown")
+    assert cause not in str(conditions)
+    events = [each for path, each in world.kube.objects.items() if "/namespaces/ingress/events/" in path]
+    assert [(each["reason"], cause in each["message"]) for each in events] == [("FailedDeployModel", True)]
     put(world, world.certificate("shop.example.com"))
     world.look()
     assert said(status(world)["conditions"])["Programmed"] == ("True", "Programmed")
@@ -300,3 +308,30 @@ def test_cloudwatch_has_the_requests_of_each_target_group(world: Scene) -> None:
     span = {"StartTime": datetime.now(UTC) - timedelta(minutes=5), "EndTime": datetime.now(UTC) + timedelta(minutes=1)}
     [result] = world.aws.client("cloudwatch").get_metric_data(MetricDataQueries=[query], **span)["MetricDataResults"]
     assert sum(result["Values"]) == 3
+
+
+@pytest.mark.parametrize("exists", [False, True], ids=["new", "changed"])
+def test_an_apply_fails_with_the_words_of_aws(world: Scene, exists: bool) -> None:
+    certificate = world.certificate("shop.example.com")
+    put(world, certificate)
+    paths = [path for path in world.kube.objects if path.endswith("/gateway") and "/namespaces/ingress/" in path]
+    stored = [world.kube.objects[path] for path in paths]
+    named = {"metadata": {"name": "gateway"}}
+    manifests = [{key: copy.deepcopy(each[key]) for key in ("apiVersion", "kind", "spec")} | named for each in stored]
+    clock = world.aws.clock
+
+    def sleep(seconds: float) -> None:
+        clock.advance(max(seconds, 10))
+        world.controller.look()
+
+    def bring() -> None:
+        client = Client(connect(world.kubeconfig), clock.monotonic, sleep)
+        apply(client, Request("gateway", "ingress", tuple(manifests), timeout=600, force=True), lambda _: None)
+
+    if exists:
+        bring()
+    [settings] = [each["spec"] for each in manifests if each["kind"] == "LoadBalancerConfiguration"]
+    settings["listenerConfigurations"] = [{"protocolPort": "HTTPS:443", "defaultCertificate": f"{certificate}0"}]
+    with pytest.raises(NotReady, match=r"FailedDeployModel: .*CertificateNotFound") as caught:
+        bring()
+    assert not caught.value.facts["expired"]

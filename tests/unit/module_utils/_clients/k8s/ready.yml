@@ -207,6 +207,17 @@
     metadata: {name: g, generation: 3}
     spec: {}
     status: {conditions: [{type: Programmed, status: "True", observedGeneration: 2}]}
+- name: a gateway whose change was refused
+  state: waiting
+  object:
+    apiVersion: gateway.networking.k8s.io/v1
+    kind: Gateway
+    metadata: {name: g, generation: 2}
+    spec: {}
+    status:
+      conditions:
+        - {type: Accepted, status: "False", reason: Invalid, observedGeneration: 2}
+        - {type: Programmed, status: "True", observedGeneration: 2}
 - name: a route that is accepted
   state: ready
   object:
