@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, migrations, neighbours, node_ports, parts, ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, disruption, migrations, neighbours, node_ports, parts, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Applied, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
@@ -35,7 +35,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migr
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import comparable, diff
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ownership import settled
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Item, Plan, Request, group_of, obsolete, plan
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import Target, until_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import Target, after_settings, until_ready
 
 KEEP_ANNOTATION = "slipway.platform/prune"
 
@@ -94,6 +94,7 @@ def apply(client: Client, request: Request, progress: Progress, planned: Plan | 
     outcomes, awaited = _apply_waves(client, planned, request, progress)
     seen = _targets(planned.items, outcomes, awaited)
     if request.wait and not request.check:
+        seen = after_settings(client, seen, (o.key for o in outcomes if o.action == "updated"), group.selector)
         seen = until_ready(client, seen, group.selector, progress)
     others, warnings = neighbours.look(client, request, planned, awaited, progress)
     warnings += [outcome.refused for outcome in outcomes if outcome.refused]
@@ -220,6 +221,8 @@ def _try(client: Client, item: Item, planned: Plan, request: Request, say: Progr
 
 def _apply_one(client: Client, item: Item, planned: Plan, request: Request) -> Outcome:
     item = _with_account(item)
+    if item.live is not None and not _failed_job(item.live):
+        item = replace(item, manifest=disruption.as_started(item.manifest, [item.live]))
     if item.live is not None and settled(item.manifest, item.live, MANAGER) and not _failed_job(item.live):
         return Outcome(item.key, item.live, item.live)
     if item.kind is None or (request.check and item.key.namespace in planned.absent):

@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, InvalidInput, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import LOG_BYTES, LOG_LINE, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import shortened, uncoloured
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import Answer, Transport, connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubeconfig import Access
@@ -137,6 +138,7 @@ class Client:
 
     def create(self, kind: Kind, manifest: Object) -> Object:
         """Create an object. Raise ``Conflict`` if it exists."""
+        manifest = disruption.spared(manifest)
         metadata = manifest["metadata"]
         query = {"fieldManager": MANAGER}
         what = _what(kind, metadata.get("namespace"), metadata["name"])

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption, patches
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY, POD, SECRET, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED
 
@@ -35,7 +35,7 @@ class TemporaryPod:
     def manifest(self, kind: Kind, suffix: str = "", **body: Any) -> Object:
         manifest = kind.manifest(self.name + suffix, self.namespace, self.labels, **body)
         placing = [patches.Patch("placement", POD.kind, {"spec": self.placement})] if self.placement else []
-        return patches.applied(placing, manifest)
+        return disruption.spared(patches.applied(placing, manifest))
 
     def pod(self, seconds: int, spec: Object) -> Object:
         """Return the pod. The cluster stops it after ``seconds``, in case that its caller is killed."""

@@ -10,12 +10,14 @@ from __future__ import annotations
 
 import stat
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, Unreadable, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import read_all
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
@@ -54,6 +56,16 @@ def changes(root: Path, folder: str, wanted: Mapping[str, str]) -> list[Change]:
         raise Conflict(f"Slipway did not write {', '.join(foreign)} in {root}: rename what is there, or choose another path", files=foreign)
     found = (Change(path, before, wanted.get(path, "")) for path, before in sorted(present.items()) if before is not None)
     return [change for change in found if change.before != change.after]
+
+
+def jobs(root: Path, folder: str) -> list[Object]:
+    """Return the Jobs that earlier runs wrote."""
+    paths = [path for path in _candidates(root, folder) if path.endswith("/job.yaml")]
+    found: list[Object] = []
+    for path in paths:
+        with suppress(Unreadable):  # this run replaces the file
+            found += read_all(_read(root, path) or "", path, MANIFESTS)
+    return [job for job in found if isinstance(job, dict) and "name" in (job.get("metadata") or {})]
 
 
 def apply(root: Path, found: Sequence[Change]) -> None:

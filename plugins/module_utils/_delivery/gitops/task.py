@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, disruption
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -93,6 +93,8 @@ def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, 
     puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
     release = ApplySet(params["namespace"], params["namespace"])
     manifests = [*map(release.member, flatten(params["definitions"])), *flatten(params["others"], "others")]
+    started_jobs = folder.jobs(root, environment)
+    manifests = [disruption.as_started(manifest, started_jobs) for manifest in manifests]
     place, services = FlaggerSettings.of(params.get("flagger")), params.get("services") or {}
     carried = carry(manifests, services, place) if puller.rollouts else Carried(manifests, services, [])
     manifests = carried.manifests

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIGRATION, check_size
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migrations, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption, migrated, migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migration_work import identify
@@ -81,7 +81,8 @@ def _planning(job: Object, command: Sequence[str]) -> Object:
         template = template | {"metadata": template["metadata"] | {"annotations": {}}}
     container = {key: value for key, value in template["spec"]["containers"][0].items() if key != "args"} | {"command": list(command)}
     spec = job["spec"] | {"template": template | {"spec": template["spec"] | {"containers": [container]}}}
-    return job | {"metadata": job["metadata"] | {"name": "-plan-".join(job["metadata"]["name"].rsplit("-migrate-", 1))}, "spec": spec}
+    name = "-plan-".join(job["metadata"]["name"].rsplit("-migrate-", 1))
+    return disruption.spared(job | {"metadata": job["metadata"] | {"name": name}, "spec": spec})
 
 
 def _output(client: Client, request: plan.Request, job: Object, needed: Sequence[Object], progress: Progress) -> bytes:

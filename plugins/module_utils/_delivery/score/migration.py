@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption, patches
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migration_work import work_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_EFFECT, MIGRATION_INPUTS, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_pod, configuration, disk, pod
@@ -46,7 +46,8 @@ def job(context: Context, configurations: Mapping[str, Configuration]) -> Manife
         spec["template"]["metadata"].setdefault("annotations", {})[MIGRATION_INPUTS] = inputs
     name = f"{context.name[:_PREFIX].rstrip('-')}-migrate-{digest(spec)}"
     metadata = context.metadata(name, "migration", annotations)
-    return {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
+    # This comes after the hashes, which stored records contain.
+    return disruption.spared({"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec})
 
 
 def _spec(context: Context, migration: Migration, config: Configuration) -> Manifest:

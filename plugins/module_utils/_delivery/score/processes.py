@@ -11,7 +11,7 @@ from itertools import islice
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import schedule
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption, schedule
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, deployment, network, pod, quantity, scaling
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
@@ -102,9 +102,9 @@ def _deployment(context: Context, process: Process, name: str, configurations: M
 
 def _cron_job(context: Context, process: Process, name: str, configurations: Mapping[str, Configuration]) -> Manifest:
     """Create a CronJob. Each run reads the current Secrets, so it names no versions of them. The pods of the last runs stay for their logs."""
-    annotations = {**context.workload.annotations, "karpenter.sh/do-not-disrupt": "true"}  # EKS Auto Mode would end a run to save its node
+    annotations = dict(context.workload.annotations)
     template = {"metadata": {"annotations": annotations, "labels": context.labels()}, "spec": pod.of_process(context, process, configurations)}
-    return {
+    cron_job = {
         "apiVersion": "batch/v1",
         "kind": "CronJob",
         "metadata": context.metadata(name, annotations=context.workload.annotations),
@@ -122,6 +122,7 @@ def _cron_job(context: Context, process: Process, name: str, configurations: Map
             "timeZone": process.time_zone,
         },
     }
+    return disruption.spared(cron_job)
 
 
 def describe(service: Context) -> dict[str, dict[str, Any]]:

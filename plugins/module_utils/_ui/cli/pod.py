@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption, labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod, owned
@@ -44,7 +44,7 @@ def pod(name: str, template: Object, tools: str, seconds: int) -> Object:
     own = {key: value for key, value in labels.of(template).items() if key not in (labels.PROCESS, labels.SYNCED)}
     own |= {labels.COMPONENT: labels.RUN, _OWN: name}
     metadata = {"name": name, "labels": own, "annotations": template["metadata"].get("annotations") or {}}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+    return disruption.spared({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec})
 
 
 def command(words: Sequence[str]) -> list[str]:

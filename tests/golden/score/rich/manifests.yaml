@@ -257,6 +257,8 @@ spec:
         app.kubernetes.io/component: migration
         app.kubernetes.io/managed-by: slipway
         app.kubernetes.io/part-of: hello
+      annotations:
+        karpenter.sh/do-not-disrupt: 'true'
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

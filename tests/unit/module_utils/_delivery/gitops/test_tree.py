@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANIFESTS_HASH
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import plain_text, pullers
@@ -314,3 +315,14 @@ def test_each_guard_that_files_cannot_carry_needs_a_waiver(tmp_path: Path, contr
     write(tmp_path, "hello", controller=controller, options={"services": services, "has_run": True})
     with waivers.applied(yaml.safe_load("\n".join(line.split("`")[-2] for line in lines))):
         assert write(tmp_path, "hello", controller=controller, options={"services": services}).warnings == []
+
+
+def test_a_committed_job_keeps_its_template(tmp_path: Path) -> None:
+    """Flux and Argo CD fail on a change of an immutable field."""
+    pod = {"metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "work", "image": "work"}]}}
+    job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "first", "namespace": "hello"}}
+    job["spec"] = {"template": pod}
+    write(tmp_path, more=[job])
+    assert not write(tmp_path, more=[disruption.spared(job)]).changed
+    job["metadata"]["name"] = "second"
+    assert "do-not-disrupt" in str(write(tmp_path, more=[disruption.spared(job)]).diff)
