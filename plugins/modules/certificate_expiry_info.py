@@ -67,7 +67,7 @@ notes:
     expires while another one is still valid, as in lists of public roots; a certificate that it signed is still V(expired).
   - Each output file is replaced atomically, with mode 0644, and its folder must exist. Its modification time shows the last run.
   - Output files are on the controller. If several hosts of a run write the same one, it gets the rows of all, with a
-    warning. O(registered) writes it once.
+    warning, and C(--limit) is refused. O(registered) writes it once.
 options:
   endpoints:
     description:
@@ -94,7 +94,7 @@ options:
       - The controller still verifies the chains, with its own roots and O(ca_file).
       - Rows have names like C(web1:127.0.0.1:8443), and the label C(inventory_hostname). The endpoints of a host that
         can't be reached are V(unknown), and the task does not fail.
-      - V(false) probes from the controller. So does a task that says neither, but a task for another host then warns of
+      - V(false) probes from the controller. So does a task that says neither, but a task for another host then refuses
         a loopback address.
     type: bool
     version_added: 0.1.0
@@ -147,7 +147,7 @@ options:
   registered:
     description:
       - Results that hosts have registered from this module. Their rows join this task's table, verdict and output
-        files, with the verdicts that they have. The task warns of O(thresholds) and other rules that miss them.
+        files, with the verdicts that they have. The task refuses O(thresholds) and other rules that would miss them.
       - If several hosts have checked the same address or file, the latest check counts.
       - A host whose task failed or did not run is V(unknown). A host that skipped it is listed in RV(excluded).
     type: dict

@@ -62,7 +62,7 @@ attributes:
     description: Unlocks nothing.
     support: full
   diff_mode:
-    description: A warning names each unlocked release instead.
+    description: A line of progress names each unlocked release instead.
     support: none
 """
 

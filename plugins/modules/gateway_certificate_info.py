@@ -66,7 +66,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 warnings:
-  description: A warning if the file has no chain. Ansible shows it too.
+  description: A warning if an upper link of the chain is faulty. Ansible shows it too.
   returned: success
   type: list
   elements: str

@@ -224,6 +224,7 @@ options:
           - eks_vpc
           - eks_zones
           - ingress_aws
+          - otel_enrichment
           - postgres_clients
           - promotion_builder
           - promotion_from

@@ -22,7 +22,7 @@ options:
 extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
-    description: Only reads. Warns if the program is not compiled yet.
+    description: Only reads. Says so if the program is not compiled yet.
     support: full
   diff_mode:
     description: There is nothing to compare.

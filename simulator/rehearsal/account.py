@@ -19,6 +19,7 @@ def prepare(url: str, credentials: str, facts: Facts) -> list[str]:
     """Create missing prerequisites through the simulated API at ``url``; return a description of each, new or not. Raises RehearsalError."""
     client = clients(url, credentials, facts.region)
     said = [_zone(client("route53"), facts.zone)] if facts.zone else []
+    client("cloudwatch").start_o_tel_enrichment()
     return said + [_principal(client("iam"), arn, facts.account) for arn in facts.people]
 
 

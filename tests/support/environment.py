@@ -46,6 +46,7 @@ class Environment:
         state = state_of(aws.world, aws.account_id, aws.region)
         state.control_plane = self._plane
         domain = "example.com" if name == "prod" else f"{name}.example.com"
+        aws.client("cloudwatch").start_o_tel_enrichment()
         self.zone = aws.client("route53").create_hosted_zone(Name=domain, CallerReference=name)["HostedZone"]["Id"].rpartition("/")[2]
         self._people()
         define(kube)

@@ -42,6 +42,8 @@ NEVER_NEEDED = {"slipway_domain", "slipway_login", "policy"}
 def account(monkeypatch: pytest.MonkeyPatch) -> Iterator[simulated.Aws]:
     with simulated.running(account_id=OWN) as running:
         running.into(monkeypatch)
+        running.client("cloudwatch").start_o_tel_enrichment()
+        running.log.clear()
         yield running
 
 
@@ -89,6 +91,7 @@ def test_a_new_project_hears_of_everything_in_its_first_run(project: Path, crede
         "the key alias/slipway-prod can't sign",
         "signing keys that do not exist (ci, stage, prod, alice, bob, carol)",
         "slipway_login is not set",
+        "the alarms of SLOs can't fire",
         "add a receiver to observability_receivers",
     ]
     assert [text for text in named if text not in said] == [], done.stdout
@@ -100,6 +103,7 @@ def test_a_check_of_a_new_project_needs_neither_root_nor_keys(project: Path) -> 
     filled_in = {"eks_endpoint_public_cidrs": ["203.0.113.7/32"], "eks_access": []}
     with simulated.running(account_id=EXAMPLE) as account:
         create_zone(account)
+        account.client("cloudwatch").start_o_tel_enrichment()
         account.log.clear()
         command = ("site.yml", "-i", "prod", "--check")
         done = ansible_playbook(*command, folder=project, extra=filled_in, environ=account.environ, through=USER)
@@ -341,3 +345,19 @@ def test_a_wrong_type_does_not_end_the_check(account: simulated.Aws, tmp_path: P
 def test_each_marked_line_has_a_check(file: str) -> None:
     marked = re.findall(r"^[# ]*(\w+): .*# fill in", (CHECKOUT / "inventories" / file).read_text(), re.MULTILINE)
     assert set(marked) <= {"account", "profile", "recipients", "observability_receivers", *USED_BY, *NEVER_NEEDED}
+
+
+@pytest.mark.parametrize(
+    ("given", "stops"),
+    [
+        ({}, True),
+        ({"ansible_check_mode": True}, True),
+        ({"slipway_waivers": {"blind_alarms": ["eu-central-1"]}}, False),
+        ({"observability_profile": "off"}, False),
+    ],
+)
+def test_alarms_that_could_not_fire(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, given: Any, stops: bool) -> None:
+    with simulated.running(account_id=OWN) as account:
+        account.into(monkeypatch)
+        findings, _ = checked(tmp_path, **given)
+    assert any("blind_alarms: [eu-central-1]" in line for line in findings) == stops

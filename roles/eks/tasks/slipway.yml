@@ -7,6 +7,19 @@
   ansible.builtin.include_tasks: refuse.yml
   when: eks_kubeconfig is not exists
 
+# The next tasks take the policies of Auto Mode from the cluster's roles.
+- name: Check that node groups do not replace Auto Mode by accident
+  slipway.platform.eks_cluster:
+    name: "{{ eks_name }}"
+    role_arn: (known after apply)
+    subnets: [(known after apply), (known after apply)]
+    auto_mode: {enabled: false}
+    tags: "{{ __eks_tags }}"
+  when: eks_nodes == 'managed'
+  check_mode: true
+  changed_when: false
+  diff: false
+
 - name: Ensure the network, roles, keys and logs
   ansible.builtin.include_tasks: base.yml
 

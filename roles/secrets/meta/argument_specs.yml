@@ -201,7 +201,9 @@ argument_specs:
         type: str
         default: "{{ __secrets_module_version }}"
       secrets_operator_digest:
-        description: Digest of the operator's image (C(sha256:...)), to pin its content.
+        description: >-
+          Digest of the operator's image (C(sha256:...)). If empty, the role pins the digest that the first pod of this
+          version has pulled, so that a tag which moves later reaches no node.
         type: str
         default: ""
       secrets_operator_crd_dir:

@@ -52,8 +52,8 @@ def test_groups_get_their_permissions_and_lose_them(tmp_path: Path) -> None:
         assert not run("cluster_access", kubeconfig=given["kubeconfig"])["changed"]
 
 
-def test_a_developer_of_kube_system_gives_a_warning(tmp_path: Path) -> None:
+def test_a_developer_of_kube_system_is_refused(tmp_path: Path) -> None:
     for namespace in ("shop", "kube-system"):
         given = {"kubeconfig": str(tmp_path / "kubeconfig"), "namespaces": [namespace]}
-        told = run("cluster_access", check_mode=True, **given).get("warnings", [])
-        assert ["CA's key" in each for each in told] == [True] * (namespace == "kube-system")
+        result = run("cluster_access", check_mode=True, **given)
+        assert (bool(result.get("failed")), "CA's key" in result.get("msg", "")) == (namespace == "kube-system",) * 2

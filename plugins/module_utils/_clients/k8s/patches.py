@@ -13,12 +13,18 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, merge_keys, patch_rules
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.merge_keys import CONTAINER_LISTS, ITEM, POD, WORKLOADS, Identity, MergeKey, Path
 
 Option = Iterable[Mapping[str, Any]] | None
 _PLACEMENT = ("nodeSelector", "tolerations")
+UNMATCHED = Danger(
+    "unmatched_patches",
+    "sets of a role's objects, such as gateway",
+    "The objects are applied without a patch that matches none of them, such as one that attaches a firewall.",
+)
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.problems im
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patch_rules
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.patches import UNMATCHED
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 
 NAME = "slipway_patches"
@@ -111,4 +112,10 @@ _VARIABLES: Variables = {
         {"elements": "dict", "options": {"target": _TARGET, "merge": {"type": "dict"}}},
     ),
 }
-FEATURE = Feature(_VARIABLES, reads={NAME: (), "eks_tag_nodes": ""}, mistakes=mistakes, view={"patches": view})
+FEATURE = Feature(
+    _VARIABLES,
+    reads={NAME: (), "eks_tag_nodes": ""},
+    mistakes=mistakes,
+    view={"patches": view},
+    dangers=(UNMATCHED,),
+)

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, TypeVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
@@ -36,9 +37,10 @@ def k8s_apply(params: Mapping[str, Any], check: bool, progress: Progress) -> Res
     params = plain(dict(params), "options")
     secrets = read_secrets(params["secret_files"], params["namespace"], check)
     manifests = read_manifests(params["definitions"], params["src"]) + secrets
-    manifests, warnings = patches.for_set(params.get("patches"), params["name"], manifests)
-    result = _apply(params, _request(params, manifests, check), progress)
-    return replace(result, warnings=[*result.warnings, *warnings])
+    manifests, unmatched = patches.for_set(params.get("patches"), params["name"], manifests)
+    if unmatched:  # a patch may be all that attaches a firewall
+        waivers.of_task().require(patches.UNMATCHED, params["name"], "; ".join(unmatched))
+    return _apply(params, _request(params, manifests, check), progress)
 
 
 def _apply(params: Mapping[str, Any], request: Request, progress: Progress) -> Result:

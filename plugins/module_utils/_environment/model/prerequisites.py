@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings, Value
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.dangers import BLIND_ALARMS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import zones
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
@@ -135,6 +136,11 @@ def _of_account(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prere
     if settings.ingress_provider == "aws":
         yield Prerequisite("ingress_aws", "ingress" in roles, settings.ingress_aws)
         yield Prerequisite("slipway_domain", False, settings.slipway_domain)
+    # A failover must not wait for a switch in the standby region.
+    has_alarms = settings.observer == settings.ingress_provider == "aws" and settings.profile != "off"
+    sets_alarms = has_alarms and "observability" in roles and run.stage != "rebuild"
+    if sets_alarms and not settings.waivers.cover(BLIND_ALARMS, settings.aws_region):
+        yield Prerequisite("otel_enrichment", True)
     if settings.registry_provider == "ecr":
         yield Prerequisite("registry_pull_accounts", "registry" in roles, list(settings.registry_pull_accounts))
 

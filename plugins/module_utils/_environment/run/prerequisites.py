@@ -13,6 +13,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem, Severity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
@@ -24,6 +25,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.run 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import source as sources
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options as signing
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch import enrichment
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.dangers import BLIND_ALARMS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import zones as eks_zones
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam import principals
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import options as route53
@@ -116,6 +119,14 @@ def _plan(cluster: Prerequisite, account: Account) -> Iterator[Problem]:
         advice = "change to the paid plan with aws freetier upgrade-account-plan --account-plan-type PAID"
         # Node groups may name the few types that the plan has.
         yield Problem("account_plan", cause, advice, Severity.error_if(_text(cluster.value, "nodes") != "managed"))
+
+
+def _enrichment(_: Prerequisite, account: Account) -> Iterator[Problem]:
+    if not account.is_reached or enrichment.is_running(account.reached()):
+        return
+    region = account.reached().region
+    cause = f"the alarms of SLOs can't fire: PromQL does not have the metrics of load balancers in {region}"
+    yield from waivers.of_task().problems(BLIND_ALARMS, region, Problem("otel_enrichment", cause, enrichment.REMEDY))
 
 
 def _endpoint(cidrs: Prerequisite, account: Account) -> Iterator[Problem]:
@@ -342,6 +353,7 @@ _CHECKS: Mapping[str, Check] = {
     "aws_secrets": _of_company(existing.secret),
     "postgres_clients": _of_company(existing.database_clients),
     "account_plan": _plan,
+    "otel_enrichment": _enrichment,
     "eks_endpoint_public_cidrs": _endpoint,
     "eks_access": _access,
     "slipway_login": _login,

@@ -33,7 +33,6 @@ class Result:
 
     ours: dict[str, str] = field(default_factory=dict)
     unlocked: list[str] = field(default_factory=list)
-    warnings: list[str] = field(default_factory=list)
     shared: list[str] = field(default_factory=list)
     found: dict[str, str] = field(default_factory=dict)
     removal: dict[str, list[str]] = field(default_factory=dict)
@@ -60,8 +59,9 @@ def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress,
     for each in [] if check_mode else locked:
         releases.mark_failed(client, each)
     removal = {key: catalog.removal(*key.split("/")) for key in sorted(shared.difference(running))}
-    warnings = list(_warnings(locked, foreign, known))
-    return Result(_times(ours), [each.key for each in locked], warnings, list(removal), running, removal)
+    for note in _notes(locked, foreign, known):
+        progress(note)
+    return Result(_times(ours), [each.key for each in locked], list(removal), running, removal)
 
 
 def _by_owner(
@@ -88,7 +88,7 @@ def _times(ours: Iterable[Release]) -> dict[str, str]:
     return {each.key: "" if each.status == "uninstalled" else each.installed for each in ours}
 
 
-def _warnings(locked: Iterable[Release], foreign: Iterable[Release], known: Mapping[str, str]) -> Iterator[str]:
+def _notes(locked: Iterable[Release], foreign: Iterable[Release], known: Mapping[str, str]) -> Iterator[str]:
     for each in locked:
         yield f"the Helm release {each.key} was left {each.status}; this run marks that revision as failed, and goes on"
     for each in foreign:

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import Result as Applied
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply, apply_to_nothing
@@ -30,7 +31,6 @@ class Result:
     objects: list[dict[str, str]]
     written: bool
     diff: list[dict[str, str]] = field(default_factory=list)
-    warnings: list[str] = field(default_factory=list)
 
     @property
     def changed(self) -> bool:
@@ -41,6 +41,8 @@ def cluster_access(params: Mapping[str, Any], check_mode: bool, progress: Progre
     """Give groups their permissions, take them from all others, and write the kubeconfig for people."""
     provider = read(params["login"]) if params["login"] else None
     people = permissions.groups(params["access"], params["prefix"])
+    if "kube-system" in permissions.developed(people, params["namespaces"]):
+        raise InvalidInput(_AS_ADMINS)
     path = Path(params["kubeconfig"]).absolute()
     applied = _permit(path, people, tuple(params["namespaces"]), check_mode, progress)
     written = _write(path, provider, check_mode)
@@ -49,7 +51,6 @@ def cluster_access(params: Mapping[str, Any], check_mode: bool, progress: Progre
         objects=[entry for each in applied for entry in each.objects],
         written=written,
         diff=[entry for each in applied for entry in each.diff],
-        warnings=[_AS_ADMINS] if "kube-system" in permissions.developed(people, params["namespaces"]) else [],
     )
 
 

@@ -13,9 +13,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.problems im
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import tuning
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import receivers, tuning
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.dangers import PLAIN_CREDENTIALS
 
 _ALERTS = "observability_alerts"
+_RECEIVERS = "observability_receivers"
 _SCRAPED = ("ingress", "postgres", *SERVERS, "release")
 """The roles with the input ``<role>_scrape_namespaces``, whose default is the namespace observability."""
 
@@ -63,6 +65,7 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
             f"runs in the namespace {_namespace(settings)}, which Slipway needs for itself",
             "set observability_namespace",
         )
+    yield from _of_addresses(environment)
     given = [item.get("name") for item in settings.slipway_secrets if isinstance(item, Mapping) and (item.get("own") or item.get("file"))]
     for setting, name in ((setting, each.get("secret")) for setting, each in _servers(settings).items()):
         if name and (store := stores.provider(settings.secrets_provider)).operator:
@@ -79,6 +82,16 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
             )
 
 
+def _of_addresses(environment: EnvironmentLike) -> Iterator[Problem]:
+    """Only the role observability uses the receivers, so they stop no rollback and no restore."""
+    settings = environment.settings
+    if "observability" not in environment.roles or settings.has_stack:
+        return
+    written = settings.own[_RECEIVERS]
+    listed = [item if isinstance(item, Mapping) else {} for item in written] if isinstance(written, list) else []
+    yield from receivers.unsafe(listed, on_aws=settings.observer == "aws")
+
+
 def mistakes(settings: SettingsLike) -> list[Problem]:
     read = partial(tuning.read, where=_ALERTS, on_aws=settings.observer == "aws")
     given = settings.own[_ALERTS]
@@ -88,12 +101,13 @@ def mistakes(settings: SettingsLike) -> list[Problem]:
 
 _INPUTS: Mapping[str, Option] = {
     **{f"observability_{name}": {"like": f"observability_stack_info.{name}"} for name in ("prometheus", "loki", "otlp", "jaeger", "grafana")},
-    "observability_receivers": {"like": "observability_config.receivers"},
+    _RECEIVERS: {"like": "observability_config.receivers"},
     "observability_tolerations": {"like": "observability_cluster_info.tolerations"},
 }
 FEATURE = Feature(
     inputs=_INPUTS,
-    reads={_ALERTS: {}},
+    reads={_ALERTS: {}, _RECEIVERS: []},
+    dangers=(PLAIN_CREDENTIALS,),
     mistakes=mistakes,
     conflicts=conflicts,
     view={"stack": view, "scrapers": scrapers},

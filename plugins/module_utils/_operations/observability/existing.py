@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import input_files
+from ansible_collections.slipway.platform.plugins.module_utils._base import input_files, waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound, NotReady, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
@@ -24,10 +24,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.monitori
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address, Server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import inputs, own_files, own_rules, pickup
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.dangers import PLAIN_CREDENTIALS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.operator_objects import BORROWED
 
 _PATHS = {"prometheus": "/api/v1(/query)?", "loki": "/loki/api/v1(/push)?", "otlp": "/v1/(traces|logs|metrics)", "jaeger": "/api(/v3)?(/traces)?"}
 """The servers, each with the paths that Slipway appends. Addresses that are copied from other programs end with them."""
+_LOCAL = re.compile(r"(.+\.)?localhost|127\.[0-9.]+|::1")
 _SENDERS = {"loki": "log-agent", "otlp": "otlp"}
 _PAUSE = 3.0
 
@@ -150,12 +152,18 @@ def _newest(name: str, params: Mapping[str, Any]) -> str | None:
 
 
 def _doubts(name: str, address: Mapping[str, Any]) -> Iterator[str]:
-    origin = urls.origin(address["url"])
-    local = re.fullmatch(r"(.+\.)?localhost|127\.[0-9.]+|::1", origin.host)
-    if local and name in _SENDERS:
+    if _LOCAL.fullmatch(urls.origin(address["url"]).host) and name in _SENDERS:
         yield f"{address['setting']}.url names this machine, but pods send to it, and for them it means the pod itself"
-    if address["secret"] and origin.scheme == "http" and not local and not forward.service_of(address["url"]):
-        yield f"{address['setting']}: the credentials travel without TLS; write an address with https://"
+
+
+def refuse_plain_credentials(stack: Stack) -> None:
+    """Raise ``InvalidInput`` if credentials would leave this machine or the cluster without TLS."""
+    for address in stack.addresses.values():
+        origin = urls.origin(address["url"])
+        stays_inside = _LOCAL.fullmatch(origin.host) or forward.service_of(address["url"])
+        if address["secret"] and origin.scheme == "http" and not stays_inside:
+            cause = f"{address['setting']}: the credentials would travel without TLS"
+            waivers.of_task().require(PLAIN_CREDENTIALS, address["setting"], cause, "write an address with https://")
 
 
 def _prometheus(server: Server, services: Mapping[str, Any], operated: bool) -> list[str]:

@@ -63,12 +63,12 @@ def load(services: Iterable[Service]) -> OwnFiles:
                 dashboards += boards
             problems += found
             warnings += doubts
-    if problems:
-        raise refuse(problems)
     groups = tuple(group for each in rules.values() for group in each)
+    if problems := problems or list(own_rules.rivals(groups)):
+        raise refuse(problems)
     contents = {name: {"groups": [group.data for group in each]} for name, each in rules.items()}
     ours, exports = tuple(each for each in dashboards if isinstance(each, Dashboard)), tuple(each for each in dashboards if isinstance(each, Export))
-    return OwnFiles(contents, ours, tuple(dict.fromkeys(map(str, [*warnings, *own_rules.rivals(groups)]))), groups, exports)
+    return OwnFiles(contents, ours, tuple(dict.fromkeys(map(str, warnings))), groups, exports)
 
 
 def rule_files(services: Iterable[Service]) -> list[str]:

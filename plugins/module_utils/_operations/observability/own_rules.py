@@ -195,7 +195,7 @@ def _label_doubts(document: Document, path: KeyPath, rule: Rule) -> Iterator[Pro
 
 
 def rivals(groups: Iterable[Group]) -> Iterator[Problem]:
-    """Yield a warning for each rule that records the same name and labels as another service does with another expression."""
+    """Yield a problem for each rule that records the same name and labels as another service does with another expression."""
     first: dict[str, tuple[str, str]] = {}
     for group in groups:
         for path, rule in group.rules():

@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import CRITICAL, PAGE, TICKET, urgency
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alerts import HEARTBEAT
@@ -68,7 +69,7 @@ class Secret:
 
 def kind_of(item: Values) -> str:
     """A webhook in the format of Slack is a kind of its own for Alertmanager."""
-    return str(item.get("format") or item["type"])
+    return str(item.get("format") or item.get("type"))
 
 
 def configuration(receivers: Sequence[Values]) -> Config:
@@ -109,10 +110,16 @@ def secret_files(mounted: Iterable[Secret]) -> list[dict[str, str]]:
     return [{"name": f"receiver-{key}", "key": key, "path": file} for key, file in by_key.items()]
 
 
+def unsafe(receivers: Sequence[Values], on_aws: bool) -> list[Problem]:
+    """Return each address that would be published, or lose its alerts. SNS keeps no address in the cluster."""
+    mistakes = [*([] if on_aws else exposed(receivers)), *unformatted(receivers)]
+    return [Problem("observability_receivers", mistake) for mistake in mistakes]
+
+
 def exposed(receivers: Sequence[Values]) -> list[str]:
-    """Return a warning for each webhook whose address has the form of a credential."""
+    """Return a mistake for each webhook whose address has the form of a credential."""
     return [
-        f"receivers[{index}] ({item['name']}): `url` is a credential, and each reader of the cluster sees it; "
+        f"receivers[{index}] ({item.get('name')}): `url` is a credential, and each reader of the cluster sees it; "
         "store it as a secret, and name that in `url_secret`"
         for index, item in enumerate(receivers)
         if _has_credential_in_url(item)
@@ -120,7 +127,7 @@ def exposed(receivers: Sequence[Values]) -> list[str]:
 
 
 def _has_credential_in_url(item: Values) -> bool:
-    if not item["url"]:
+    if not isinstance(item.get("url"), str) or not item["url"]:
         return False
     kind = kind_of(item)
     if kind == "slack":
@@ -129,11 +136,11 @@ def _has_credential_in_url(item: Values) -> bool:
 
 
 def unformatted(receivers: Sequence[Values]) -> list[str]:
-    """Return a warning for each webhook of Slack that would get a format which Slack refuses."""
+    """Return a mistake for each webhook of Slack that would get a format which Slack refuses."""
     return [
-        f"receivers[{index}] ({item['name']}): Slack takes only its own format, which needs Alertmanager: format: slack"
+        f"receivers[{index}] ({item.get('name')}): Slack needs Alertmanager, and in this receiver format: slack"
         for index, item in enumerate(receivers)
-        if kind_of(item) == "webhook" and (item["url"] or "").startswith("https://hooks.slack.com/")
+        if kind_of(item) == "webhook" and str(item.get("url")).startswith("https://hooks.slack.com/")
     ]
 
 

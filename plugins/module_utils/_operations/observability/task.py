@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import platforms
+from ansible_collections.slipway.platform.plugins.module_utils._base import platforms, waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -74,7 +74,8 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
     built_in = rules.alert_names(content for name, content in files.items() if name not in own.rules)
     doubts = [*own.warnings, *_of_objectives(monitored), *tuning.without_effect(monitored.tunings, built_in)]
     mounted = receivers.secrets(params["receivers"])
-    of_addresses = [*receivers.exposed(params["receivers"]), *receivers.unformatted(params["receivers"])]
+    if params["stack"] is None:
+        waivers.refuse(receivers.unsafe(params["receivers"], on_aws=False))
     result = Result(
         scrape=scrape.configuration(monitored, of_monitors),
         rules=files,
@@ -88,7 +89,7 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
         secret_files=receivers.secret_files(mounted),
         targets=targets,
         metrics_server=params["metrics_server"] is None or _wants_metrics_server(client, params, progress),
-        warnings=[*doubts, *own.unshown, *ignored, *untaken, *of_addresses],
+        warnings=[*doubts, *own.unshown, *ignored, *untaken],
         alerts_off=tuning.switched_off(monitored.tunings),
     )
     if params["stack"] is None:
@@ -104,6 +105,7 @@ def _stack(given: dict[str, Any]) -> operator_objects.Stack:
 
 def observability_stack_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> existing.Stack:
     stack, client = existing.describe(params), _client(params)
+    existing.refuse_plain_credentials(stack)
     if client is None:
         return stack
     if params["targets"] is None:
@@ -168,6 +170,7 @@ class CloudWatch:
 
 
 def cloudwatch_config(params: dict[str, Any], check_mode: bool, progress: Progress) -> CloudWatch:
+    waivers.refuse(receivers.unsafe(params["receivers"], on_aws=True))
     services = inputs.services(params["services"])
     unread = [*_unevaluated(own_files.rule_files(services), "CloudWatch evaluates no rules of services"), *own_files.unshown(services)]
     cluster, namespace = cloudwatch.Cluster(params["cluster"], tuple(params["namespaces"])), params["namespace"]
@@ -196,7 +199,6 @@ def cloudwatch_config(params: dict[str, Any], check_mode: bool, progress: Progre
             *tuning.without_effect(tunings, {alarm.alert for alarm in built_in}),
             *cloudwatch_resources.warnings(database),
             *receivers.untaken(params["receivers"], ()),
-            *receivers.unformatted(params["receivers"]),
             *(warning for service in services for warning in objectives.warnings(service)),
         ],
     )
@@ -215,7 +217,8 @@ def service_rules_info(params: dict[str, Any], check_mode: bool, progress: Progr
     if not files or not params["vmalert"]:
         return ServiceRules(files, _unevaluated(files, "observability_profile is off"))
     if check_mode and not Path(params["vmalert"]).exists():
-        return ServiceRules(files, ["vmalert is not compiled yet, so only a real run lets it check the rules of the services"])
+        progress("vmalert is not compiled yet, so only a real run lets it check the rules of the services")
+        return ServiceRules(files, [])
     vmalert.check(Path(params["vmalert"]), own_files.load(services).groups)
     return ServiceRules(files, [])
 

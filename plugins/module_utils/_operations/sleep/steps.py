@@ -103,7 +103,7 @@ class Sleeper:
         self._up(night, SERVICES)
         self._until_ready(night, SERVICES)
         self._up(night, JOBS, PULLER)
-        self.warnings.extend(self._missed(night))
+        self.done.extend(self._missed(night))
 
     def end(self) -> None:
         night = sleep_record.read(self.store)

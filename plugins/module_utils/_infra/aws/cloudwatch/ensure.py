@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch import enrichment
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner, Resource
@@ -139,8 +140,6 @@ def _condition(wanted: State) -> dict[str, Any]:
 def _warnings(aws: Aws, request: Request) -> Iterator[str]:
     """Yield a warning if alarms need metrics of AWS services, but the account does not offer them to PromQL: these alarms could never fire."""
     names = [name for name, alarm in request.alarms.items() if _VENDED in alarm["query"]]
-    if names and aws.call("cloudwatch", "get_o_tel_enrichment")["Status"] != "Running":
-        yield (
-            f"{', '.join(names)} can't fire: PromQL does not have the metrics of AWS services in {aws.region} yet; "
-            "in the console of CloudWatch, under Settings, turn on resource tags for telemetry, then OTel enrichment"
-        )
+    if names and not enrichment.is_running(aws):
+        cause = f"PromQL does not have the metrics of AWS services in {aws.region} yet"
+        yield f"{', '.join(names)} can't fire: {cause}; {enrichment.REMEDY}"

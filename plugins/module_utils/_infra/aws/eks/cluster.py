@@ -94,15 +94,15 @@ def find(aws: Aws, name: str) -> Mapping[str, Any] | None:
 
 def _make(aws: Aws, wanted: ClusterSpec, versions: Offered, check_mode: bool) -> Result:
     plan_ = plan.make(wanted, versions, aws.region)
-    result = Result({}, {wanted.name: plan_.after}, ("create",), wanted.name, warnings=tuple(step.warning for step in plan_.steps if step.warning))
+    result = Result({}, {wanted.name: plan_.after}, ("create",), wanted.name)
+    (step,) = plan_.steps
+    _announce(aws, wanted.name, step)
     if check_mode:
         version = plan_.after["version"]
         later: dict[str, Any] = dict.fromkeys(_MADE, LATER)
         services = wanted.settings.get("service_cidr", LATER)
         result = replace(result, service_cidr=services, dns_address=dns_address(services))
         return replace(result, status="absent", version=version, support=versions.of(version), **later)
-    (step,) = plan_.steps
-    _warn(aws, wanted.name, step)
     eventually(aws, lambda: aws.call("eks", step.operation, **step.parameters), not_propagated, PROPAGATION)
     return _facts(result, _active(aws, wanted), versions)
 
@@ -114,17 +114,19 @@ def _change(aws: Aws, wanted: ClusterSpec, found: Mapping[str, Any], versions: O
         wanted = replace(wanted, settings=wanted.settings | {"kms_key": now["kms_key"]})
     plan_ = plan.update(now, found.get("tags") or {}, wanted, versions, aws.region)
     _refuse_other_vpc(aws, plan_, found)
-    warnings = [step.warning for step in plan_.steps if step.warning]
+    warnings = []
     if plan_.upgrade and not wanted.ignore_insights:
         warnings += _readiness(aws, wanted, now["version"], plan_.upgrade, check_mode)
     retagged = plan_.before["tags"] != plan_.after["tags"]
     actions = (*(("tags",) if retagged else ()), *(step.what for step in plan_.steps))
     result = Result({wanted.name: plan_.before}, {wanted.name: plan_.after}, actions, wanted.name, warnings=tuple(warnings))
     if check_mode or not actions:
+        for step in plan_.steps:
+            _announce(aws, wanted.name, step)
         return _facts(result, found, versions)
     resources.retag(aws, found["arn"], plan_.before["tags"], plan_.after["tags"])
     for step in plan_.steps:
-        _warn(aws, wanted.name, step)
+        _announce(aws, wanted.name, step)
         force = {"force": True} if step.operation == "update_cluster_version" and wanted.ignore_insights else {}
         run_update(aws, f"cluster {wanted.name}, {step.what}", step.operation, {**step.parameters, **force}, wanted.timeout, name=wanted.name)
     return _facts(result, _active(aws, wanted), versions)
@@ -135,9 +137,9 @@ def dns_address(services: str) -> str:
     return services if services in ("", LATER) else str(ip_network(services)[10])
 
 
-def _warn(aws: Aws, name: str, step: plan.Step) -> None:
-    if step.warning:
-        aws.progress(f"cluster {name}, {step.what}: {step.warning}")
+def _announce(aws: Aws, name: str, step: plan.Step) -> None:
+    if step.note:
+        aws.progress(f"cluster {name}, {step.what}: {step.note}")
 
 
 def _readiness(aws: Aws, wanted: ClusterSpec, now: str, version: str, check_mode: bool) -> list[str]:

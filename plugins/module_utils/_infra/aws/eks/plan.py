@@ -8,9 +8,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags as tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.dangers import AUTO_MODE_OFF
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.state import Settings
@@ -26,12 +28,12 @@ _NO_MAP = "EKS stops reading the ConfigMap aws-auth, which can't be undone: prin
 
 @dataclass(frozen=True)
 class Step:
-    """Request that has to complete before the next. ``warning``: shown to people before it is sent."""
+    """Request that has to complete before the next. ``note``: a consequence, which people read before it is sent."""
 
     what: str
     operation: str
     parameters: Mapping[str, Any]
-    warning: str = ""
+    note: str = ""
 
 
 @dataclass(frozen=True)
@@ -130,8 +132,8 @@ def _order(settings: Settings) -> list[str]:
     return ["deletion_protection", *early, "logs", "access_mode", *network, "kms_key", "zonal_shift", "auto_mode", "version", *late]
 
 
-def _config(what: str, name: str, warning: str = "", **members: Any) -> list[Step]:
-    return [Step(what, "update_cluster_config", {"name": name, **members}, warning)]
+def _config(what: str, name: str, note: str = "", **members: Any) -> list[Step]:
+    return [Step(what, "update_cluster_config", {"name": name, **members}, note)]
 
 
 def _access(now: Settings, wanted: Settings, name: str) -> list[Step]:
@@ -150,14 +152,16 @@ def _auto(now: Settings, wanted: Settings, name: str) -> list[Step]:
     merged = now["auto_mode"] | wanted["auto_mode"]
     if not merged["node_pools"]:
         merged["node_role_arn"] = None
+    if now["auto_mode"]["enabled"] and not merged["enabled"]:
+        waivers.of_task().require(AUTO_MODE_OFF, name, _OFF, "keep it on, as with eks_nodes: auto")
     leaving = ", ".join(sorted(set(now["auto_mode"]["node_pools"]) - set(merged["node_pools"] or ())))
-    warning = _DRAINED.format(leaving) if leaving else ""
-    return _config("Auto Mode", name, warning if merged["enabled"] else _OFF, **state.auto_mode(merged))
+    note = _DRAINED.format(leaving) if leaving else ""
+    return _config("Auto Mode", name, note if merged["enabled"] else _OFF, **state.auto_mode(merged))
 
 
 def _version(now: Settings, wanted: Settings, name: str) -> list[Step]:
-    what, warning = f"version {wanted['version']}", _UP.format(now["version"], wanted["version"])
-    return [Step(what, "update_cluster_version", {"name": name, "version": wanted["version"]}, warning)]
+    what, note = f"version {wanted['version']}", _UP.format(now["version"], wanted["version"])
+    return [Step(what, "update_cluster_version", {"name": name, "version": wanted["version"]}, note)]
 
 
 _MEMBERS: dict[str, tuple[str, Callable[[Any], dict[str, Any]]]] = {

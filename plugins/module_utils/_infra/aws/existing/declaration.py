@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem, refusal
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.dangers import AUTO_MODE_OFF, BLIND_ALARMS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing.network import PUBLIC, Named
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing.service_access import ServiceAccess
 
@@ -144,5 +145,6 @@ FEATURE = Feature(
     _VARIABLES,
     reads={BOUNDARY: "", "eks_vpc": {}, **_OF_OWN_VPC},
     conflicts=conflicts,
+    dangers=(AUTO_MODE_OFF, BLIND_ALARMS),
     view={"iam": iam, "pod_roles": pod_roles, "balancer_subnets": balancer_subnets},
 )

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warn of options that have no effect, or another one than their author expects. Pure.
+"""Refuse options that give another result than their author expects, and warn of those without effect. Pure.
 
 No text names the task's host, so that Ansible prints it once for all hosts.
 """
@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from datetime import timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Row, Thresholds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Reports, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import HOST_LABEL, Place
@@ -29,33 +30,43 @@ _NEEDS = {
     "remote_src": ("files",),
     "from_host": ("endpoints",),
 }
+_RULES = ("thresholds", "now", "revocation", "renewal_information")
+"""With these, a verdict could be worse than the one that a row keeps."""
 _OPTIONS = {"skew": "clock_skew"}
 _KEEP_VERDICTS = "the rows of registered keep their verdicts; write it in the task that checks the hosts"
 _DEFAULTS = Request()
 
 
-def warnings(request: Request, place: Place, own: Sequence[Row], of_hosts: Sequence[Answer]) -> list[str]:
-    """``own``: the rows of the task's sources. ``of_hosts``: the answers of the option ``registered``."""
-    return [
-        *_without_source(request),
+def check(request: Request, place: Place, own: Sequence[Row], of_hosts: Sequence[Answer]) -> list[str]:
+    """Raise ``InvalidInput`` if a verdict or a report would mislead. Return warnings.
+
+    ``own``: the rows of the task's sources. ``of_hosts``: the answers of the option ``registered``.
+    """
+    idle = dict(_without_source(request))
+    missed_rules = [text for name, text in idle.items() if request.registered and name in _RULES]
+    misleading = [
+        *missed_rules,
         *_not_for_hosts(request, of_hosts),
         *_of_loopback(request, place, own),
         *_of_limit(request, place, own),
     ]
+    if misleading:
+        raise InvalidInput("\n".join(misleading))
+    return list(idle.values())
 
 
 def _has_sources(request: Request) -> bool:
     return any(source.parts(request) for source in SOURCES)
 
 
-def _without_source(request: Request) -> Iterator[str]:
+def _without_source(request: Request) -> Iterator[tuple[str, str]]:
     for name, needs in _NEEDS.items():
         value, default = getattr(request, name), getattr(_DEFAULTS, name)
         is_set = value != default and bool(value or default)  # remote_src: false asks for nothing
         if is_set and not any(getattr(request, option) for option in needs):
             lacking = "a source in the same task" if needs is _ANY_SOURCE else " or ".join(needs)
             remedy = _KEEP_VERDICTS if request.registered else "add that, or remove the option"
-            yield f"{_OPTIONS.get(name, name)} has no effect without {lacking}: {remedy}"
+            yield name, f"{_OPTIONS.get(name, name)} has no effect without {lacking}: {remedy}"
 
 
 def _not_for_hosts(request: Request, of_hosts: Sequence[Answer]) -> Iterator[str]:

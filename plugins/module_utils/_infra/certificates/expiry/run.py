@@ -56,6 +56,7 @@ def look(
     own = list(take(request, context, lambda: at, sources, excluded=excluded))
     place, registered = context.place, request.registered
     of_hosts = list(fleet.registered_answers(registered, request.exclude, place)) if registered else []
+    idle_options = effects.check(request, place, own, of_hosts)
     answers = [*of_hosts, Answer(f"task {place.once or place.host}", tuple(own), tuple(excluded), stamp(at) or "")]
     rows = by_urgency(subjects.rows(answers))
     if show:
@@ -74,7 +75,7 @@ def look(
         changed_files=changed,
         findings=attention(found),
         excluded=subjects.excluded(answers),
-        warnings=[*effects.warnings(request, place, own, of_hosts), *warnings],
+        warnings=[*idle_options, *warnings],
     )
 
 

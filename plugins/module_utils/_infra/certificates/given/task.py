@@ -76,11 +76,12 @@ def _check_files(given: pair.Pair, certificate_file: Path, key_file: Path, now: 
 
 
 def _doubts(given: pair.Pair, ca_file: str | None, now: datetime) -> Iterator[str]:
-    """Other clients may trust other CAs than ``ca_file``, so a gap in the chain only warns."""
+    """Refuse a chain that clients can't follow. Without ``ca_file``, they may trust a CA below a fault further up."""
     if not ca_file:
         yield from (f"{_WHERE}.certificate_file: {doubt}" for doubt in chain.doubts(given, now))
         if not given.chain and given.leaf.issuer != given.leaf.subject:
-            yield f"{_WHERE}.certificate_file has no chain, which many clients need"
+            advice = "append the intermediate certificates, or name the private CA that signed it in ca_file"
+            raise InvalidInput(f"{_WHERE}.certificate_file has no chain, which many clients need: {advice}")
         return
     try:
         trusted = x509.load_pem_x509_certificates(input_files.public(Path(ca_file), f"{_WHERE}.ca_file"))
@@ -88,7 +89,8 @@ def _doubts(given: pair.Pair, ca_file: str | None, now: datetime) -> Iterator[st
         raise InvalidInput(f"{_WHERE}.ca_file: {ca_file} must contain certificates in PEM") from None
     if not chain.reaches(given, trusted, now):
         advice = "append the intermediate certificates to certificate_file, or name the right CA"
-        yield f"{_WHERE}: the certificate's chain does not reach ca_file, so clients will refuse it: {advice}"
+        cause = "the certificate's chain does not reach ca_file, so clients will refuse it"
+        raise InvalidInput(f"{_WHERE}: {cause}: {advice}")
 
 
 def _of_use(leaf: x509.Certificate, now: datetime) -> Iterator[str]:

@@ -43,14 +43,16 @@ def check(folder, content, ca=None, key=KEY):
 def test_a_fitting_certificate_is_described(tmp_path):
     result = check(tmp_path, (pem() + pem("Root CA", "Root CA") + CHAIN).replace(b"\n", b"\r\n"))
     assert (result.certificates[0]["dns"], result.warnings) == (["*.example.com"], [])
-    assert ["has no chain" in warning for warning in check(tmp_path, pem()).warnings] == [True]
+    with pytest.raises(InvalidInput, match="has no chain"):
+        check(tmp_path, pem())
 
 
 def test_the_chain_must_reach_the_named_ca(tmp_path):
     root = pem("Root CA", "Root CA")
     assert check(tmp_path, pem() + CHAIN, root).warnings == check(tmp_path, pem(), CHAIN).warnings == []
     for content, ca in ((pem(), root), (pem() + CHAIN, pem("Other CA", "Other CA"))):
-        assert ["does not reach ca_file" in warning for warning in check(tmp_path, content, ca).warnings] == [True]
+        with pytest.raises(InvalidInput, match="does not reach ca_file"):
+            check(tmp_path, content, ca)
 
 
 def test_a_short_key_is_refused(tmp_path):

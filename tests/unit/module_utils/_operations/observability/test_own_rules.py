@@ -87,10 +87,10 @@ def test_a_metric_of_the_platform_is_not_overwritten(tmp_path: Path, name: str) 
     assert f"own.rules.yml:6:17: groups[0].rules[1].record: would overwrite `{name}`" in made["msg"]
 
 
-def test_two_teams_that_record_one_series_are_told(tmp_path: Path) -> None:
+def test_two_teams_that_record_one_series_are_refused(tmp_path: Path) -> None:
     text = RULE.replace("alert: Lost", "record: job:lost")
-    (warning,) = config(services(tmp_path, shop=text, till=text.replace("> 0", "> 1"), ware=text))["warnings"]
-    assert "till/observability/own.rules.yml:6:17: groups[0].rules[1].record: shop records `job:lost`, too" in warning
+    refusal = config(services(tmp_path, shop=text, till=text.replace("> 0", "> 1"), ware=text))["msg"]
+    assert "till/observability/own.rules.yml:6:17: groups[0].rules[1].record: shop records `job:lost`, too" in refusal
 
 
 @pytest.mark.parametrize(
@@ -168,3 +168,10 @@ def test_vmalert_accepts_all_forms_and_names_each_rule_that_it_refuses(tmp_path:
     ]
     assert 'undefined variable "$lables"' in problems[1]["message"]
     assert "could not check" in run("service_rules_info", services=good, vmalert="/bin/false")["msg"]
+
+
+@pytest.mark.parametrize(("more", "said"), [({}, "format: slack"), ({"format": "slack"}, "url_secret")])
+def test_an_unsafe_receiver_is_refused_and_not_quoted(tmp_path: Path, more: dict[str, str], said: str) -> None:
+    receiver = HOOK | {"url": "https://hooks.slack.com/services/invented", **more}
+    refusal = config(services(tmp_path, shop=RULE), receivers=[receiver])["msg"]
+    assert (said in refusal, "invented" in refusal) == (True, False)

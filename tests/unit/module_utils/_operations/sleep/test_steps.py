@@ -33,7 +33,10 @@ def test_services_are_first_down_and_last_up(cluster: Cluster) -> None:
     assert cluster.events == ["report", sleep_record.MARKER, "web", "postgres"]
     assert not cluster.sleep().done
     cluster.now += timedelta(hours=12)
-    assert cluster.wake().warnings == ["the job report did not run at Wed 2026-12-02 03:00 UTC, while dev slept; no run is made up for"]
+    woken = cluster.wake()
+    missed = "the job report did not run at Wed 2026-12-02 03:00 UTC, while dev slept; no run is made up for"
+    assert missed in woken.done
+    assert woken.warnings == []
     assert cluster.events == ["postgres", "web", "report"]
     assert cluster.levels == {"web": 3, "postgres": 1, "report": 1}
     assert not cluster.wake().done

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Missing, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from support.eks_core import TAGS, Rig
@@ -190,11 +191,13 @@ def test_tags_of_others_stay(rig: Rig) -> None:
     assert rig.describe()["tags"] == TAGS
 
 
-def test_auto_mode_that_goes_off_says_what_ends(rig: Rig) -> None:
+def test_auto_mode_goes_off_only_with_a_waiver(rig: Rig) -> None:
     rig.ensure(**full(rig))
-    planned = rig.ensure(True, auto_mode={"enabled": False})
-    assert "disabling Auto Mode deletes all of its nodes" in planned.warnings[0]
-    rig.ensure(auto_mode={"enabled": False})
+    for check in (True, False):
+        with rig.nothing_written(), pytest.raises(InvalidInput, match=r"all of its nodes.*auto_mode_off: \[one\]"):
+            rig.ensure(check, auto_mode={"enabled": False})
+    with waivers.applied({"auto_mode_off": ["one"]}):
+        rig.ensure(auto_mode={"enabled": False})
     assert any("disabling Auto Mode deletes all of its nodes" in line for line in rig.lines)
     assert rig.describe()["computeConfig"]["enabled"] is False
 
@@ -210,7 +213,7 @@ def test_encryption_says_that_it_is_for_ever_before_it_is_done(rig: Rig) -> None
     rig.ensure()
     arn = key(rig)
     result = rig.ensure(kms_key=arn)
-    assert "can't be undone" in result.warnings[0]
+    assert not any("can't be undone" in warning for warning in result.warnings), "nobody can act on it"
     said = next(number for number, line in enumerate(rig.lines) if "can't be undone" in line)
     assert any("secrets encryption: InProgress" in line for line in rig.lines[said:])
     assert rig.describe()["encryptionConfig"][0]["provider"]["keyArn"] == arn

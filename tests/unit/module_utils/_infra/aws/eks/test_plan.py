@@ -146,4 +146,4 @@ def test_the_end_of_standard_support_is_announced(days: int | None, policy: str,
 
 def test_a_pool_that_goes_is_named() -> None:
     (step,) = update(auto_mode={"enabled": True, "node_pools": ["general-purpose"]}).steps
-    assert step.warning.startswith("EKS drains and ends the nodes of the pool system;")
+    assert step.note.startswith("EKS drains and ends the nodes of the pool system;")

@@ -7,10 +7,11 @@ from __future__ import annotations
 import json
 import random
 import ssl
+from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import ciphers, contexts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import probing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
@@ -89,8 +90,9 @@ def test_a_host_does_not_get_the_proxy_of_the_controller(monkeypatch):
 
 @pytest.mark.parametrize("from_host", [None, False, True])
 @pytest.mark.parametrize("place", [WEB1, replace(WEB1, is_remote=False)], ids=["server", "controller"])
-def test_only_a_task_for_another_host_that_says_nothing_warns_of_loopback(place, from_host):
+def test_only_a_task_for_another_host_that_says_nothing_refuses_loopback(place, from_host):
     with sshd.closed_port() as port:
         entries = [f"127.0.0.1:{port}", {"host": "a.test", "port": port, "addresses": ["127.0.0.1"]}]
-        warnings = expiry.look(place, endpoints=entries, from_host=from_host, verify=False).warnings
-    assert len(warnings) == (2 if place.is_remote and from_host is None else 0)
+        refusal = pytest.raises(InvalidInput, match=r"127.0.0.1:.* loopback.*\n.*a.test:.* loopback")
+        with refusal if place.is_remote and from_host is None else nullcontext():
+            assert not expiry.look(place, endpoints=entries, from_host=from_host, verify=False).warnings

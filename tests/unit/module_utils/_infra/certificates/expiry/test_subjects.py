@@ -9,6 +9,7 @@ import json
 import os
 import random
 import socket
+from contextlib import nullcontext
 from dataclasses import asdict
 
 import pytest
@@ -139,26 +140,31 @@ def test_a_pattern_for_a_host_leaves_out_no_other_host(tmp_path, pattern, left):
     ],
     ids=lambda option: min(option),
 )
-def test_a_rule_beside_registered_alone_warns(option):
+def test_a_rule_beside_registered_alone_is_named(option):
     plain = {"now": None, "system_roots": True, **JOIN}
     assert not expiry.look(joining({"a": None}), **plain).warnings
-    (warning,) = expiry.look(joining({"a": None}), **plain | option).warnings
-    assert warning.startswith(f"{min(option)} has no effect")
+    said = f"{min(option)} has no effect"
+    may_hide_a_fault = min(option) in ("thresholds", "now", "revocation")
+    with pytest.raises(InvalidInput, match=said) if may_hide_a_fault else nullcontext():
+        (warning,) = expiry.look(joining({"a": None}), **plain | option).warnings
+        assert (warning.startswith(said), may_hide_a_fault) == (True, False)
 
 
-@pytest.mark.parametrize(("of_host", "warns"), [(None, True), (45, False)])
-def test_thresholds_beside_a_source_warn_if_they_miss_a_host(of_host, warns):
+@pytest.mark.parametrize(("of_host", "is_refused"), [(None, True), (45, False)])
+def test_thresholds_beside_a_source_are_refused_if_they_miss_a_host(of_host, is_refused):
     def thresholds(days):
         return {"warning": {"days": days, "fraction": 1}} if days else None
 
     text = pki.issue("a", begins=NOW - 50 * DAY, ends=NOW + 40 * DAY).pem.decode()
     results = {"a": asdict(expiry.look(on("a"), content=text, thresholds=thresholds(of_host)))}
-    assert bool(expiry.look(joining(results), content=text, thresholds=thresholds(45), **JOIN).warnings) is warns
+    with pytest.raises(InvalidInput, match="no effect on other hosts") if is_refused else nullcontext():
+        assert not expiry.look(joining(results), content=text, thresholds=thresholds(45), **JOIN).warnings
 
 
-def test_a_report_without_registered_warns_of_the_limit(tmp_path):
-    result = expiry.look(on("a", limited_hosts=["b"]), content=GOOD.pem.decode(), report=f"{tmp_path}/report.json")
-    assert ["--limit" in warning for warning in result.warnings] == [True]
+def test_a_report_without_registered_is_refused_with_a_limit(tmp_path):
+    with pytest.raises(InvalidInput, match="--limit"):
+        expiry.look(on("a", limited_hosts=["b"]), content=GOOD.pem.decode(), report=f"{tmp_path}/report.json")
+    assert not (tmp_path / "report.json").exists()
 
 
 # --- patterns
