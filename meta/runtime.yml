@@ -58,6 +58,7 @@ action_groups:
     - kind_cluster
     - observability_cluster_info
     - one_off
+    - operator_image_info
     - own_secret_restart
     - postgres_certificate
     - postgres_database

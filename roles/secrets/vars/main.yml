@@ -108,6 +108,8 @@ __secrets_operator_objects: "{{ lookup('slipway.platform.template', 'operator.ym
 __secrets_delivery_objects: "{{ lookup('slipway.platform.template', 'deliveries.yml.j2') | from_yaml_all | select | list }}"
 
 __secrets_operator: external-secrets
+__secrets_operator_tagged: "{{ secrets_operator_image }}:{{ secrets_operator_version }}"
+__secrets_operator_digest: "{{ secrets_operator_digest or __secrets_running.digest | default('') }}"
 # Names of volume, path and file as EKS uses them, so that it adds no second volume
 # (https://github.com/aws/amazon-eks-pod-identity-webhook, main.go).
 __secrets_identity_path: /var/run/secrets/pods.eks.amazonaws.com/serviceaccount

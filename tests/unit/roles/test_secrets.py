@@ -75,12 +75,14 @@ def test_it_reads_what_is_the_environments_and_nothing_else() -> None:
 
 
 def test_an_image_that_nobody_can_change() -> None:
-    def image(**inputs: str) -> str:
+    def image(**inputs: Any) -> str:
         return str(objects(**inputs)["Deployment", "external-secrets"]["spec"]["template"]["spec"]["containers"][0]["image"])
 
     assert image(secrets_operator_version="v1.3.2") == "ghcr.io/external-secrets/external-secrets:v1.3.2"
     digest = "sha256:" + "0" * 64
     assert image(secrets_operator_version="v1.3.2", secrets_operator_digest=digest).endswith(f":v1.3.2@{digest}")
+    assert image(__secrets_running={"digest": digest}).endswith(f"@{digest}")
+    assert image(__secrets_running={"digest": "sha256:1"}, secrets_operator_digest=digest).endswith(f"@{digest}")
     assert render("secrets_operator_crd_dir").endswith(f"@{render('secrets_operator_version')}/config/crds/bases"), "one version of both"
 
 

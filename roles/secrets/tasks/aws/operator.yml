@@ -14,10 +14,28 @@
     src: "{{ __secrets_crd_files | select('file') | list }}"
     timeout: "{{ secrets_timeout }}"
 
+- name: Read the digest of the operator's image
+  slipway.platform.operator_image_info: &image
+    kubeconfig: "{{ secrets_kubeconfig }}"
+    namespace: "{{ secrets_operator_namespace }}"
+    name: "{{ __secrets_operator }}"
+    image: "{{ __secrets_operator_tagged }}"
+  register: __secrets_running
+
 - name: Ensure the External Secrets operator runs
-  slipway.platform.k8s_apply:
+  slipway.platform.k8s_apply: &operator
     kubeconfig: "{{ secrets_kubeconfig }}"
     name: external-secrets
     namespace: "{{ secrets_operator_namespace }}"
     definitions: "{{ __secrets_operator_objects }}"
     timeout: "{{ secrets_timeout }}"
+
+# The operator reads all secrets of the environment, so a tag that moves later must not reach a new node.
+- name: Read the digest that the operator's first pod has pulled
+  slipway.platform.operator_image_info: *image
+  register: __secrets_running
+  when: not (__secrets_operator_digest or ansible_check_mode)
+
+- name: Apply the operator with that digest
+  slipway.platform.k8s_apply: *operator
+  when: __secrets_running is not skipped and __secrets_running.digest | length > 0
