@@ -165,3 +165,10 @@ def test_a_login_page_takes_no_data(team, name, encoding):
 
     with serving(Login) as url:
         assert f"(observability_{name}) answered with a web page" in team.check(**{name: {"url": url}})["msg"]
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_credentials_never_travel_without_tls(check_mode):
+    given = {"prometheus": {"url": "http://prometheus.invalid", "username": "shop", "secret": "prometheus"}}
+    result = run("observability_stack_info", check_mode=check_mode, **given)
+    assert "plain_credentials: [observability_prometheus]" in result["msg"]

@@ -103,8 +103,8 @@ def test_generated_chains_pass_only_if_each_signature_holds(tmp_path):
         chain = [*path[:place], *path[place + 1 : -1]]
         chain += [issued(name, path[place + 1], **fault)] * has_twin + [path[place]] * has_right
         chance.shuffle(chain)
-        expected = "passed" if has_right else "warned" if place else "refused"
         for ca in (b"", pem(path[-1])):
+            expected = "passed" if has_right else "warned" if place and not ca else "refused"
             assert verdict(tmp_path, pem(leaf, *chain), key_pem(leaf[1]), ca)[0] == expected, (place, fault)
     assert "does not reach" in verdict(tmp_path, pem(leaf, *path[:-1]), key_pem(leaf[1]), pem(issued("root")))[1]
 
