@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import operator_image
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(operator_image.operator_image_info)
+ActionModule = action(task.operator_image_info)

@@ -17,7 +17,7 @@ options:
     type: dict
     default: {}
   vmalert:
-    description: Path of the program. Leave it out if the environment runs no vmalert; a warning then names the files that nothing evaluates.
+    description: Path of the program. Leave it out if the environment runs no vmalert; it then names the files that nothing evaluates.
     type: path
 extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:

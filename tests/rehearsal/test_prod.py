@@ -62,7 +62,7 @@ NOT_WANTED = {
     "the inventory has a single host": ["Leave each environment to one host"],
     "the role eks tells the network": ["Note the inventory's values for a load balancer in front of a cluster that tells none"],
     "the cluster is not OpenShift": ["Ensure that OpenShift admits the pods of the roles"],
-    "observability_profile is minimal": ["Warn of rules that nothing evaluates"],
+    "observability_profile is minimal": ["Name the rules that nothing evaluates"],
     "no other run changes the environment": [
         "Read the results that another run has left",
         "Stop if the run began with outdated results",

@@ -126,7 +126,7 @@
   when: slipway.run.observes_last
   tags: observability
 
-- name: Warn of rules that nothing evaluates
+- name: Name the rules that nothing evaluates
   slipway.platform.service_rules_info:
     services: "{{ __slipway_score.services }}"
   when: slipway.observability_profile == 'off'

@@ -87,8 +87,7 @@ def _of_addresses(environment: EnvironmentLike) -> Iterator[Problem]:
     settings = environment.settings
     if "observability" not in environment.roles or settings.has_stack:
         return
-    written = settings.own[_RECEIVERS]
-    listed = [item if isinstance(item, Mapping) else {} for item in written] if isinstance(written, list) else []
+    listed = [item if isinstance(item, Mapping) else {} for item in settings.own[_RECEIVERS]]
     yield from receivers.unsafe(listed, on_aws=settings.observer == "aws")
 
 
@@ -106,7 +105,7 @@ _INPUTS: Mapping[str, Option] = {
 }
 FEATURE = Feature(
     inputs=_INPUTS,
-    reads={_ALERTS: {}, _RECEIVERS: []},
+    reads={_ALERTS: {}, _RECEIVERS: ()},
     dangers=(PLAIN_CREDENTIALS,),
     mistakes=mistakes,
     conflicts=conflicts,

@@ -207,7 +207,6 @@ def cloudwatch_config(params: dict[str, Any], check_mode: bool, progress: Progre
 @dataclass(frozen=True)
 class ServiceRules:
     files: list[str]
-    warnings: list[str]
     changed: bool = False
 
 
@@ -215,12 +214,14 @@ def service_rules_info(params: dict[str, Any], check_mode: bool, progress: Progr
     services = inputs.services(params["services"])
     files = own_files.rule_files(services)
     if not files or not params["vmalert"]:
-        return ServiceRules(files, _unevaluated(files, "observability_profile is off"))
+        for note in _unevaluated(files, "observability_profile is off"):  # the inventory asks for just that
+            progress(note)
+        return ServiceRules(files)
     if check_mode and not Path(params["vmalert"]).exists():
         progress("vmalert is not compiled yet, so only a real run lets it check the rules of the services")
-        return ServiceRules(files, [])
+        return ServiceRules(files)
     vmalert.check(Path(params["vmalert"]), own_files.load(services).groups)
-    return ServiceRules(files, [])
+    return ServiceRules(files)
 
 
 def _unevaluated(files: list[str], reason: str) -> list[str]:

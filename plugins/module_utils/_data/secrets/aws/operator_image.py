@@ -1,14 +1,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``operator_image_info``: the digest of the image that the External Secrets Operator runs."""
+"""Find the digest of the image that the External Secrets Operator runs."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
-from pathlib import Path
-from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD, Object
 
@@ -21,11 +18,8 @@ class Result:
     changed: bool = False
 
 
-def operator_image_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    if check_mode and not Path(params["kubeconfig"]).exists():
-        return Result()
-    client, image = Client.open(params["kubeconfig"]), params["image"]
-    deployment = client.get(DEPLOYMENT, params["namespace"], params["name"])
+def find(client: Client, namespace: str, name: str, image: str) -> Result:
+    deployment = client.get(DEPLOYMENT, namespace, name)
     if deployment is None:
         return Result()
     for container in deployment["spec"]["template"]["spec"]["containers"]:
@@ -33,7 +27,7 @@ def operator_image_info(params: dict[str, Any], check_mode: bool, progress: Prog
         if tagged == image and digest:
             return Result(digest)
     selector = ",".join(f"{key}={value}" for key, value in deployment["spec"]["selector"]["matchLabels"].items())
-    pulled = [_pulled(pod, image) for pod in client.find(POD, params["namespace"], labels=selector)]
+    pulled = [_pulled(pod, image) for pod in client.find(POD, namespace, labels=selector)]
     return Result(next(filter(None, pulled), ""))
 
 

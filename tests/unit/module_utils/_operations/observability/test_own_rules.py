@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.task import service_rules_info
 from support.actions import run
 from support.go import program
 from support.tree import CHECKOUT
@@ -133,8 +134,10 @@ def test_an_alert_that_no_receiver_takes_is_named(tmp_path: Path, environment: s
 
 def test_rules_that_nothing_evaluates_are_named(tmp_path: Path) -> None:
     found = services(tmp_path, shop=RULE)
-    for result in (run("cloudwatch_config", cluster="prod", services=found), run("service_rules_info", services=found)):
-        assert f"never fire in this environment: {tmp_path}/shop/observability/own.rules.yml" in result["warnings"][0]
+    said, notes = f"never fire in this environment: {tmp_path}/shop/observability/own.rules.yml", list[str]()
+    assert said in run("cloudwatch_config", cluster="prod", services=found)["warnings"][0]
+    service_rules_info({"services": found, "vmalert": ""}, False, notes.append)
+    assert [said in note for note in notes] == [True]
 
 
 @pytest.mark.slow
