@@ -65,7 +65,7 @@ def update(now: Settings, tags: Mapping[str, str], wanted: ClusterSpec, offered:
 def make(wanted: ClusterSpec, offered: Offered, region: str) -> Plan:
     """Plan a new cluster. Raises ``InvalidInput`` for missing or impossible settings."""
     # EKS's own default can be a version whose standard support ends within months.
-    settings = {"version": offered.newest} | state.AT_CREATION | wanted.settings
+    settings: Settings = {"version": offered.newest} | state.AT_CREATION | wanted.settings
     missing = [key for key in ("role_arn", "subnets") if not settings.get(key)]
     if missing:
         raise InvalidInput(f"{' and '.join(missing)}: there is no cluster {wanted.name} in {region} yet; set these options to create it")
