@@ -43,7 +43,7 @@ def take(
     """
     at = request.now or now()
     trust = Trust(request, context.environ)
-    if request.verify and (request.cluster or any(endpoint.verify for endpoint in request.endpoints)):
+    if (request.verify and request.cluster) or any(endpoint.verify for endpoint in request.endpoints):
         trust.roots()  # report an invalid ca_file before any source is queried
     matches = exclude.matcher(request.exclude, context.place.inventory_hosts)
     linked = signers.linked(_from_all(request, context, sources))

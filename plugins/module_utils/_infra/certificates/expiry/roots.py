@@ -30,7 +30,7 @@ class Trust:
     def __init__(self, request: Request, environ: Mapping[str, str]) -> None:
         self._request, self._environ = request, environ
         self._roots: Roots | None = None
-        self._absent = not request.verify
+        self._absent = not (request.verify or any(endpoint.verify for endpoint in request.endpoints))
 
     def roots(self) -> Roots:
         """Return the roots. Raise the errors of ``load``."""
