@@ -66,6 +66,10 @@ def status(world: Scene) -> dict[str, Any]:
     return found
 
 
+def refusals(world: Scene) -> str:
+    return " ".join(each["message"] for path, each in world.kube.objects.items() if "/ingress/events/" in path)
+
+
 def said(conditions: list[dict[str, Any]]) -> dict[str, tuple[str, str]]:
     return {each["type"]: (each["status"], each["reason"]) for each in conditions}
 
@@ -99,16 +103,14 @@ def test_tags_of_ours_need_a_right_that_awss_policies_do_not_give(world: Scene) 
     iam.delete_role_policy(RoleName="cluster", PolicyName="tags")
     put(world, arn)
     world.look()
-    [programmed] = [each for each in status(world)["conditions"] if each["type"] == "Programmed"]
-    assert "is not authorized to perform: elasticloadbalancing:CreateLoadBalancer with the tags" in programmed["message"]
+    assert "is not authorized to perform: elasticloadbalancing:CreateLoadBalancer with the tags" in refusals(world)
     assert world.balancers() == []
     put(world, arn, tags={})
     world.look()
     assert len(world.balancers()) == 1, "EKS's own tags are allowed"
     put(world, arn)
     world.look()
-    [programmed] = [each for each in status(world)["conditions"] if each["type"] == "Programmed"]
-    assert "is not authorized to perform: elasticloadbalancing:AddTags" in programmed["message"]
+    assert "is not authorized to perform: elasticloadbalancing:AddTags" in refusals(world)
     iam.put_role_policy(RoleName="cluster", PolicyName="tags", PolicyDocument=json.dumps(policy))
     world.look()
     assert said(status(world)["conditions"])["Programmed"] == ("True", "Programmed")
@@ -251,7 +253,7 @@ def test_a_certificate_that_is_not_issued_is_refused(world: Scene) -> None:
     arn = world.aws.client("acm").request_certificate(DomainName="shop.example.com", ValidationMethod="DNS")["CertificateArn"]
     put(world, arn)
     world.look(1)
-    assert "PENDING_VALIDATION, not ISSUED" in status(world)["conditions"][0]["message"]
+    assert "PENDING_VALIDATION, not ISSUED" in refusals(world)
 
 
 def test_another_scheme_is_another_load_balancer(world: Scene) -> None:
@@ -325,7 +327,7 @@ def test_an_apply_fails_with_the_words_of_aws(world: Scene, exists: bool) -> Non
         world.controller.look()
 
     def bring() -> None:
-        client = Client(connect(world.kubeconfig), clock.monotonic, sleep)
+        client = Client(connect(world.kubeconfig), clock=clock.monotonic, sleep=sleep)
         apply(client, Request("gateway", "ingress", tuple(manifests), timeout=600, force=True), lambda _: None)
 
     if exists:
