@@ -147,7 +147,7 @@ options:
   registered:
     description:
       - Results that hosts have registered from this module. Their rows join this task's table, verdict and output
-        files, with the verdicts that they have. The task refuses O(thresholds) and other rules that would miss them.
+        files, with the verdicts that they have. The task fails if O(thresholds) or O(now) would give them others.
       - If several hosts have checked the same address or file, the latest check counts.
       - A host whose task failed or did not run is V(unknown). A host that skipped it is listed in RV(excluded).
     type: dict

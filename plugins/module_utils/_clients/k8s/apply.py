@@ -7,7 +7,7 @@ The second apply of the same set costs one list request for each kind and no wri
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
@@ -94,7 +94,7 @@ def apply(client: Client, request: Request, progress: Progress, planned: Plan | 
     outcomes, awaited = _apply_waves(client, planned, request, progress)
     seen = _targets(planned.items, outcomes, awaited)
     if request.wait and not request.check:
-        seen = after_settings(client, seen, (o.key for o in outcomes if o.action == "updated"), group.selector)
+        seen = after_settings(client, seen, _updated(outcomes), group.selector)
         seen = until_ready(client, seen, group.selector, progress)
     others, warnings = neighbours.look(client, request, planned, awaited, progress)
     warnings += [outcome.refused for outcome in outcomes if outcome.refused]
@@ -195,6 +195,10 @@ def _confirm(request: Request) -> None:
     """Stop if another run has taken over during a wait."""
     if request.change and not request.check:
         request.change.confirm()
+
+
+def _updated(outcomes: list[Outcome]) -> Iterator[Key]:
+    return (outcome.key for outcome in outcomes if outcome.action == "updated")
 
 
 def _awaited(request: Request, outcomes: list[Outcome]) -> set[Key]:

@@ -30,8 +30,6 @@ _NEEDS = {
     "remote_src": ("files",),
     "from_host": ("endpoints",),
 }
-_RULES = ("thresholds", "now", "revocation", "renewal_information")
-"""With these, a verdict could be worse than the one that a row keeps."""
 _OPTIONS = {"skew": "clock_skew"}
 _KEEP_VERDICTS = "the rows of registered keep their verdicts; write it in the task that checks the hosts"
 _DEFAULTS = Request()
@@ -42,36 +40,29 @@ def check(request: Request, place: Place, own: Sequence[Row], of_hosts: Sequence
 
     ``own``: the rows of the task's sources. ``of_hosts``: the answers of the option ``registered``.
     """
-    idle = dict(_without_source(request))
-    missed_rules = [text for name, text in idle.items() if request.registered and name in _RULES]
     misleading = [
-        *missed_rules,
         *_not_for_hosts(request, of_hosts),
         *_of_loopback(request, place, own),
         *_of_limit(request, place, own),
     ]
     if misleading:
         raise InvalidInput("\n".join(misleading))
-    return list(idle.values())
+    return list(_without_source(request))
 
 
-def _has_sources(request: Request) -> bool:
-    return any(source.parts(request) for source in SOURCES)
-
-
-def _without_source(request: Request) -> Iterator[tuple[str, str]]:
+def _without_source(request: Request) -> Iterator[str]:
     for name, needs in _NEEDS.items():
         value, default = getattr(request, name), getattr(_DEFAULTS, name)
         is_set = value != default and bool(value or default)  # remote_src: false asks for nothing
         if is_set and not any(getattr(request, option) for option in needs):
             lacking = "a source in the same task" if needs is _ANY_SOURCE else " or ".join(needs)
             remedy = _KEEP_VERDICTS if request.registered else "add that, or remove the option"
-            yield name, f"{_OPTIONS.get(name, name)} has no effect without {lacking}: {remedy}"
+            yield f"{_OPTIONS.get(name, name)} has no effect without {lacking}: {remedy}"
 
 
 def _not_for_hosts(request: Request, of_hosts: Sequence[Answer]) -> Iterator[str]:
-    """A task with sources of its own may seem to judge the hosts' rows, too."""
-    checked = [answer for answer in of_hosts if answer.at and _has_sources(request)]
+    """A task may seem to judge the hosts' rows, too."""
+    checked = [answer for answer in of_hosts if answer.at]
     if request.now and any(answer.at != stamp(request.now) for answer in checked):
         yield f"now has no effect on other hosts: {_KEEP_VERDICTS}"
     if any(_misses(request.thresholds, row) for answer in checked for row in answer.rows):

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import plan, state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec
@@ -68,7 +69,8 @@ def update(**settings: Any) -> plan.Plan:
     ],
 )
 def test_a_change_is_one_request_of_one_kind(settings: dict[str, Any], parameters: dict[str, Any]) -> None:
-    (step,) = update(**settings).steps
+    with waivers.applied({"auto_mode_off": ["one"]}):
+        (step,) = update(**settings).steps
     assert step.parameters == {"name": "one"} | parameters
 
 

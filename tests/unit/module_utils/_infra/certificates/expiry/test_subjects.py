@@ -72,7 +72,7 @@ def test_a_shared_report_has_the_latest_result_of_each_host(tmp_path, seed):
         views.append(dict(states))
     report = tmp_path / "report.json"
     for number, view in chance.sample(list(enumerate(views)), len(views)):
-        expiry.look(joining(view, host=f"writer{number}", run_folder=tmp_path), report=str(report), **JOIN)
+        expiry.look(joining(view, host=f"writer{number}", run_folder=tmp_path), report=str(report), now=None, **JOIN)
     rows = json.loads(report.read_text())["certificates"]
     assert sorted((row["labels"]["inventory_hostname"], row["verdict"]) for row in rows) == sorted(expected.items())
 
@@ -82,7 +82,7 @@ def test_a_later_check_of_a_file_replaces_an_earlier_one(tmp_path):
     for minute, (host, content) in enumerate([("b", b""), ("c", ENDED.pem), ("a", GOOD.pem)]):
         file.write_bytes(content)
         results[host] = asdict(expiry.look(files=[str(file)], now=NOW.replace(minute=minute).isoformat()))
-    rows = expiry.look(joining(dict(sorted(results.items()))), **JOIN).certificates
+    rows = expiry.look(joining(dict(sorted(results.items()))), now=None, **JOIN).certificates
     assert verdicts(rows, tmp_path) == [("site.pem", "ok")]
 
 
@@ -140,14 +140,11 @@ def test_a_pattern_for_a_host_leaves_out_no_other_host(tmp_path, pattern, left):
     ],
     ids=lambda option: min(option),
 )
-def test_a_rule_beside_registered_alone_is_named(option):
+def test_a_rule_beside_registered_alone_warns(option):
     plain = {"now": None, "system_roots": True, **JOIN}
     assert not expiry.look(joining({"a": None}), **plain).warnings
-    said = f"{min(option)} has no effect"
-    may_hide_a_fault = min(option) in ("thresholds", "now", "revocation")
-    with pytest.raises(InvalidInput, match=said) if may_hide_a_fault else nullcontext():
-        (warning,) = expiry.look(joining({"a": None}), **plain | option).warnings
-        assert (warning.startswith(said), may_hide_a_fault) == (True, False)
+    (warning,) = expiry.look(joining({"a": None}), **plain | option).warnings
+    assert warning.startswith(f"{min(option)} has no effect")
 
 
 @pytest.mark.parametrize(("of_host", "is_refused"), [(None, True), (45, False)])
@@ -159,6 +156,8 @@ def test_thresholds_beside_a_source_are_refused_if_they_miss_a_host(of_host, is_
     results = {"a": asdict(expiry.look(on("a"), content=text, thresholds=thresholds(of_host)))}
     with pytest.raises(InvalidInput, match="no effect on other hosts") if is_refused else nullcontext():
         assert not expiry.look(joining(results), content=text, thresholds=thresholds(45), **JOIN).warnings
+    with pytest.raises(InvalidInput, match="no effect on other hosts") if is_refused else nullcontext():
+        expiry.look(joining(results), thresholds=thresholds(45), **JOIN)
 
 
 def test_a_report_without_registered_is_refused_with_a_limit(tmp_path):
