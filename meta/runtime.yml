@@ -86,6 +86,7 @@ action_groups:
     - resource_server
   # What registries are reached with can be said once, for group/slipway.platform.registry_access in module_defaults.
   registry_access:
+    - gateway_image
     - image_fit_info
     - image_import
     - image_info
@@ -103,6 +104,7 @@ action_groups:
   # The nodes' architecture can be given once, for group/slipway.platform.target in module_defaults.
   target:
     - debian_image
+    - gateway_image
     - go_program
     - image_build
     - observability_cluster_info

@@ -2,6 +2,7 @@
 molecule_needs: [registry, kind]
 
 ingress_kubeconfig: "{{ kind_result.kubeconfig }}"
+ingress_embedded: true
 ingress_registry: "{{ slipway.registry }}"
 ingress_tls_dir: "{{ slipway_state_dir }}/tls"
 # The second of each is for the scenario observability.

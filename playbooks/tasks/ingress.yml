@@ -28,6 +28,7 @@
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
     ingress_hostnames: "{{ slipway.hosts }}"
     ingress_addresses: "{{ slipway.gateway.addresses }}"
+    ingress_embedded: "{{ hostvars[inventory_hostname].ingress_embedded | default(cluster_provider == 'kind') }}"
     ingress_routes: "{{ slipway.route_limits }}"
     ingress_records: "{{ __slipway_records | default('add') }}"
     ingress_dns_context: "{{ slipway.dns.context }}"

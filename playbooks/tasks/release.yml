@@ -45,6 +45,7 @@
         release_aws_region: "{{ slipway.aws.region }}"
         release_dns: "{{ slipway.cluster.dns | default([]) }}"
         release_zones: "{{ slipway.cluster.zones_on_demand | default([]) }}"
+        release_zone_spread: "{{ 'required' if slipway.cluster.zones | default([]) else 'preferred' }}"
         release_shared_storage_class: "{{ slipway.cluster.shared_storage_class | default('') }}"
         release_pull_secret_file: "{{ registry_result.pull_secret_file }}"
         release_tree: "{{ __tree | default(slipway.tree) }}"

@@ -180,6 +180,7 @@ class Project:
         promotions = {"promotion_from": host if name == "stage" else f"{host}/stage", "promotion_to": f"{host}/{name}"}
         return {
             "cluster_provider": "existing",
+            "ingress_embedded": True,
             "cluster_kubeconfig": str(self.cluster / "kubeconfig"),
             "registry_provider": "existing",
             "registry_host": host,

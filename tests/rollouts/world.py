@@ -102,6 +102,7 @@ class Lane:
             "slipway_domain": f"{self.name}.localhost",
             "slipway_state_dir": str(self.folder),
             "cluster_provider": "existing",
+            "ingress_embedded": True,
             "cluster_kubeconfig": str(STATE / "kubeconfig"),
             "registry_provider": "existing",
             **{f"registry_{key}": self.registry[key] for key in ("host", "ca_file", "auth_file", "pull_secret_file")},

@@ -1,10 +1,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pinned Traefik on loopback, with the ingress role's configuration and plugin."""
+"""The pinned Traefik on loopback, with the ingress role's configuration and plugin.
+
+``TEST_TRAEFIK`` names another program, such as one of the version that upstream's image has.
+"""
 
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -12,8 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import task
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority, authority_spec
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import traefik
 from support.acme import free_ports
 from support.packages import packaged
 from support.roles import variable
@@ -32,8 +36,9 @@ class Traefik:
 @contextmanager
 def running(folder: Path, inputs: Values, routers: Values, backends: Mapping[str, str]) -> Iterator[Traefik]:
     """Start it with these inputs of the role. ``routers`` and the URLs of their ``backends`` replace the cluster."""
-    program, ports = packaged("traefik"), dict(zip(("http", "https", "internal"), free_ports(3), strict=True))
-    inputs = {"__ingress_traefik": vars(task.pinned_program({"name": "traefik"}, True, print)), **inputs}
+    program = os.environ.get("TEST_TRAEFIK") or packaged("traefik")
+    ports = dict(zip(("http", "https", "internal"), free_ports(3), strict=True))
+    inputs = {"__ingress_traefik": {"outdated": traefik.is_outdated(traefik.version_of(str(program)))}, **inputs}
     names = ("static", "dynamic", "plugin")
     static, dynamic, plugin = (variable("ingress", f"__ingress_{name}", **inputs) for name in names)
     (source := folder / "plugins-local/src/slipway/limits").mkdir(parents=True)

@@ -27,6 +27,7 @@ postgres_provider: local
 redis_provider: local
 secrets_provider: local
 ingress_provider: local
+ingress_embedded: true # the existing cluster is that of the scenario
 
 ingress_http_port: 8180
 ingress_https_port: 8543

@@ -5,6 +5,8 @@
     name: slipway.platform.ingress
     tasks_from: prefetch
     apply: {tags: ingress}
+  vars:
+    ingress_embedded: true
   tags: ingress
 
 - name: Start building the PostgreSQL images in the background

@@ -45,8 +45,9 @@ ingress_idle_timeout: 60
 ingress_backend_timeout: 30
 ingress_drain_seconds: 15
 # Browsers apply HSTS to every port of a host: on localhost:8443, it would turn http://localhost:8080 into HTTPS on port 8080, which has no TLS.
-ingress_hsts_seconds: 0
+ingress_hsts_seconds: "{{ 31536000 if __ingress_may_send_hsts else 0 }}"
 ingress_program: "{{ ansible_playbook_python | dirname }}/traefik"
 ingress_image: ""
+ingress_embedded: false
 ingress_image_generation: "1"
 ingress_timeout: 180

@@ -193,7 +193,7 @@ argument_specs:
         default: 2
       ingress_topology_key:
         type: str
-        description: Node label by whose values the pods are spread. Nodes without this label get no pods.
+        description: Node label by whose values the pods are spread, as far as the nodes have it. They are always spread over the nodes.
         default: topology.kubernetes.io/zone
       ingress_gateway_api:
         type: bool
@@ -498,20 +498,27 @@ argument_specs:
         default: 15
       ingress_hsts_seconds:
         type: int
-        description: Lifetime of Strict-Transport-Security in seconds; 0 omits the header, which is right unless the port is 443.
-        default: 0
+        description: >-
+          Lifetime of Strict-Transport-Security in seconds; 0 omits the header. The default is a year on port 443. It is 0 on other ports, and with EKS Auto
+          Mode, whose load balancers add no headers.
+        default: "{{ 31536000 if __ingress_may_send_hsts else 0 }}"
       ingress_program: &program
         type: path
         description: >-
-          Path of the Traefik program to include in the image, version 3.7.12 or later. If the default does not exist, the role downloads Traefik from
-          conda-forge.
+          Path of your own Traefik, version 3.7.13 or later, to build the gateway's image from. The default is used only if upstream's image can't be read.
         default: "{{ ansible_playbook_python | dirname }}/traefik"
       ingress_image: &image
         type: str
         description: >-
-          Image of Traefik 3.7.12 or later, by digest, such as upstream's C(docker.io/library/traefik:v3.7.15@sha256:...). The nodes pull it, and the
-          role builds no image for the gateway.
+          Your own image of Traefik 3.7.13 or later, by digest, which the nodes pull. If empty, the role copies upstream's image into the registry.
         default: ""
+      ingress_embedded: &embedded
+        type: bool
+        description: >-
+          Whether the cluster is Slipway's embedded one, which listens on loopback only. If upstream's image can't be read, only that cluster falls back to
+          conda-forge's outdated Traefik. The playbooks set it for C(cluster_provider=kind).
+        default: false
+        version_added: 0.2.0
       ingress_image_generation: &image_generation
         type: str
         description: Change this value to rebuild the image from the latest packages.
@@ -529,4 +536,5 @@ argument_specs:
       ingress_state: *state
       ingress_program: *program
       ingress_image: *image
+      ingress_embedded: *embedded
       ingress_image_generation: *image_generation

@@ -1,11 +1,4 @@
 ---
-- name: Warn about an old Traefik with a public certificate
-  ansible.builtin.debug:
-    msg: >-
-      Traefik {{ __ingress_traefik.version }} lacks security fixes (see the README of the role ingress). If others can reach this gateway,
-      set ingress_image to the image of Traefik's makers.
-  when: __ingress_old
-
 # The gateway loads the new certificate without a restart.
 - name: Ensure the ACME certificate
   module_defaults:

@@ -9,8 +9,10 @@
   ansible.builtin.include_tasks: files.yml
   when: ingress_issuer == 'files'
 
-- name: Download Traefik
+- name: Ensure a current Traefik
   ansible.builtin.import_tasks: traefik.yml
+  vars:
+    __ingress_destination: "{{ ingress_registry }}"
 
 # An ACME certificate is ordered later, when the gateway can answer the CA's challenges. Until then, the gateway uses a placeholder.
 - name: Ensure the certificate of the local CA
@@ -37,7 +39,7 @@
       auth_file: "{{ ingress_registry.auth_file }}"
       aws_profile: "{{ ingress_registry.aws_profile | default(omit) }}"
   register: __ingress_image
-  when: ingress_image | length == 0 and not (ansible_check_mode and __ingress_traefik is changed)
+  when: __ingress_traefik.program | length > 0 and not (ansible_check_mode and __ingress_traefik is changed)
 
 - name: Allow the gateway to read namespaces with routes
   slipway.platform.k8s_apply:

@@ -1,6 +1,11 @@
 ---
-- name: Download Traefik
-  slipway.platform.pinned_program:
-    name: traefik
+- name: Ensure a current Traefik
+  slipway.platform.gateway_image:
+    image: "{{ ingress_image }}"
+    program: "{{ '' if ingress_program == ansible_playbook_python | dirname ~ '/traefik' else ingress_program }}"
+    embedded: "{{ ingress_embedded }}"
+    registry: "{{ __ingress_destination.host | default('') }}"
+    ca_file: "{{ __ingress_destination.ca_file | default(omit) }}"
+    auth_file: "{{ __ingress_destination.auth_file | default(omit) }}"
+    aws_profile: "{{ __ingress_destination.aws_profile | default(omit) }}"
   register: __ingress_traefik
-  when: ingress_image | length == 0 and ingress_program == ansible_playbook_python | dirname ~ '/traefik'

@@ -7,9 +7,6 @@ __ingress_checks:
     otherwise: >-
       ingress_provider is local: set ingress_tls_dir to the folder of the local CA, and ingress_registry to host, auth_file and pull_secret_file, as the
       role registry returns them
-  - that: >-
-      {{ not __ingress_runs or ingress_image | length == 0 or ingress_image is regex('[^\s@]+@sha256:[0-9a-f]{64}', match_type='fullmatch') }}
-    otherwise: "ingress_image: name the image by its digest, such as docker.io/library/traefik:v3.7.15@sha256:<64 digits>"
 
 __ingress_labels: {app.kubernetes.io/name: gateway, app.kubernetes.io/component: ingress}
 # Ports inside the pod: above 1024, since the pod does not run as root. The Gateway's listeners use the same numbers, because Traefik finds the entry
@@ -19,6 +16,9 @@ __ingress_uid: 65532
 # Of the names outside of namespaces. On a shared cluster, the gateway of dev is in ingress-dev.
 __ingress_suffix: "{{ ingress_namespace | regex_search('(?<=^ingress)-.+') or '' }}"
 
+# The load balancers of EKS Auto Mode add no headers.
+__ingress_may_send_hsts: "{{ not __ingress_aws_is_auto if ingress_provider == 'aws' else ingress_https_port | int == 443 }}"
+
 __ingress_kept: "{{ __ingress_needed.hostnames | default([]) }}"
 __ingress_hostnames: "{{ ingress_hostnames + __ingress_kept }}"
 
@@ -27,15 +27,14 @@ __ingress_gateway_api_version: "{{ lookup('ansible.builtin.file', 'gateway-api/g
 __ingress_crd_dir: "{{ __ingress_cache }}/go/mod/sigs.k8s.io/gateway-api@{{ __ingress_gateway_api_version }}/config/crd/standard"
 __ingress_crd_files: "{{ query('ansible.builtin.fileglob', __ingress_crd_dir ~ '/*.yaml') | sort }}"
 
-__ingress_program: "{{ __ingress_traefik.path | default('') or ingress_program }}"
-# Whether Traefik lacks options that the configuration wants (README.md). The user's own program or image must have them.
-__ingress_old: "{{ (__ingress_traefik.version | default('') or '3.7.12') is version('3.7.12', '<') }}"
+# Whether Traefik lacks options that the configuration wants (docs/design/services.md).
+__ingress_old: "{{ __ingress_traefik.outdated | default(false) }}"
 __ingress_images:
   - name: gateway
     repository: slipway/gateway
     packages: [ca-certificates, tzdata]
     files:
-      - {src: "{{ __ingress_program }}", dest: /usr/bin/traefik, mode: "0755"}
+      - {src: "{{ __ingress_traefik.program }}", dest: /usr/bin/traefik, mode: "0755"}
     config:
       user: "{{ __ingress_uid }}:{{ __ingress_uid }}"
       entrypoint: [/usr/bin/traefik]
@@ -43,7 +42,9 @@ __ingress_images:
         org.opencontainers.image.title: gateway
         org.opencontainers.image.licenses: MIT
 # In check mode, an image that is still to be built has no digest.
-__ingress_reference: "{{ ingress_image or __ingress_image.images.gateway.reference | default('') or ingress_registry.host ~ '/slipway/gateway:unknown' }}"
+__ingress_reference: >-
+  {{ __ingress_traefik.reference | default('') or __ingress_image.images.gateway.reference | default('')
+     or ingress_registry.host ~ '/slipway/gateway:unknown' }}
 
 __ingress_longest: "{{ ingress_backend_timeout and ([ingress_backend_timeout] + ingress_routes | map(attribute='seconds', default=0) | list) | max }}"
 __ingress_plugin:

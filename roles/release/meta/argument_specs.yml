@@ -144,6 +144,14 @@ argument_specs:
         type: list
         elements: str
         default: []
+      release_zone_spread:
+        description: >-
+          Whether the pods of a service must be spread over zones, or only should be. With V(required), nodes without a zone label get no pods. The playbooks
+          choose it for clusters whose zones they know.
+        type: str
+        choices: [required, preferred]
+        default: preferred
+        version_added: 0.2.0
       release_shared_storage_class:
         description: StorageClass of volumes that pods on several nodes can write to (class C(shared) in score.yaml). If empty, there are none.
         type: str

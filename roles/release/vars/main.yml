@@ -10,6 +10,7 @@ __release_settings:
   aws_region: "{{ release_aws_region }}"
   dns: "{{ release_dns }}"
   scrape_namespaces: "{{ release_scrape_namespaces }}"
+  zone_spread: "{{ release_zone_spread }}"
   # Not all of them: with a lost zone, the last pod would find no place.
   min_zones: "{{ [release_zones | length, 2] | min }}"
   shared_storage_class: "{{ release_shared_storage_class }}"

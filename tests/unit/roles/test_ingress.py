@@ -73,7 +73,8 @@ def test_only_the_named_namespaces_attach_routes_and_only_to_https(namespaces: l
 
 def test_the_makers_image_replaces_the_built_one() -> None:
     image = f"registry.example/traefik@sha256:{'0' * 64}"
-    (container,) = objects(ingress_image=image, __ingress_image={"skipped": True})["Deployment", "gateway"]["spec"]["template"]["spec"]["containers"]
+    made = objects(__ingress_traefik={"reference": image}, __ingress_image={"skipped": True})
+    (container,) = made["Deployment", "gateway"]["spec"]["template"]["spec"]["containers"]
     assert container["image"] == image
 
 
@@ -192,3 +193,15 @@ def test_whom_clients_trust() -> None:
 def test_a_wildcard_is_no_endpoint() -> None:
     found = render("__ingress_results.local.certificates.endpoints", ingress_hostnames=["*.shop.localhost", "shop.localhost"])
     assert [each["host"] for each in found] == ["shop.localhost"]
+
+
+def test_nodes_without_a_zone_label_get_the_pods():
+    spread = objects()["Deployment", "gateway"]["spec"]["template"]["spec"]["topologySpreadConstraints"]
+    rules = {each["topologyKey"]: each["whenUnsatisfiable"] for each in spread}
+    assert rules == {"topology.kubernetes.io/zone": "ScheduleAnyway", "kubernetes.io/hostname": "DoNotSchedule"}
+
+
+@pytest.mark.parametrize(("inputs", "seconds"), [({}, 0), ({"ingress_https_port": 443}, 31536000)])
+def test_hsts_is_on_at_port_443(inputs, seconds):
+    headers = render("__ingress_dynamic", **inputs)["http"]["middlewares"]["security-headers"]["headers"]
+    assert headers["stsSeconds"] == seconds

@@ -89,6 +89,9 @@ PACKAGES: dict[str, Conda | Debian] = {
     "vault": Conda("vault-2.0.1-hfc2019e_0.conda", "c76ca68dffd0ef1a685e5261e1e4ab9b40afc7e45ddc599b39cd65eddaef3f95", ("vault",)),
 }
 
+TRAEFIK_IMAGE = "docker.io/library/traefik:v3.7.23"
+"""The gateway. Docker Hub rebuilds such a tag with its base image, so each environment pins the digest that it copied."""
+
 OTHER_ARCHITECTURES = {
     "age": Debian("age", "1.2.1", ("age", "age-keygen")),
     "restic": Debian("restic", "0.18.0", ("restic",)),

@@ -151,7 +151,7 @@ def _unlabelled(pod: Object) -> str:
     keys = [c["topologyKey"] for c in constraints if c.get("whenUnsatisfiable") == "DoNotSchedule"]
     return (
         f"label the nodes with {' and '.join(keys)} (kubectl label node NAME {keys[0] if keys else 'LABEL'}=...), or set in the inventory "
-        "release_settings: {zone_spread: preferred} for services and ingress_topology_key: kubernetes.io/hostname for the gateway"
+        "release_settings: {zone_spread: preferred}"
     )
 
 

@@ -57,9 +57,9 @@ _NEEDS: Mapping[str, Choices] = {
     r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": _OPERATOR,
     r"ingress_(aws|balancers|cidrs|tags_allowed)": {"ingress_provider": ("aws",)},
     r"ingress_gateway": {"ingress_provider": ("existing",)},
-    r"ingress_https?_port": {**_TRAEFIK, "cluster_provider": ("kind",)},
+    r"ingress_http_port": {**_TRAEFIK, "cluster_provider": ("kind",)},
     r"ingress_(\w+_node_port|replicas|topology_key|gateway_api|scrape_namespaces|trace_ratio|issuer|acme|certificate_\w+|rate_\w+|body_limit|read_timeout"
-    r"|routes|program|image)": _TRAEFIK,
+    r"|routes|program|image|embedded|https_port)": _TRAEFIK,
     r"ingress_(idle_timeout|backend_timeout|drain_seconds|hsts_seconds|keep_hostnames|timeout)": {"ingress_provider": ("local", "aws")},
     r"slipway_mesh_mode": {"slipway_mesh": ("istio",)},
     r"ingress_certificate_files": {"ingress_issuer": ("files",)},

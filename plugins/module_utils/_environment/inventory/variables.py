@@ -80,6 +80,7 @@ _READ_AND_SET = (
     "observability_storage_class",
     "eks_oidc",
     "ingress_cidrs",
+    "ingress_embedded",
     "ingress_tags_allowed",
 )
 """Inputs that a playbook sets, but from the inventory's own value if there is one."""

@@ -4,20 +4,24 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, NoReturn
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import GATEWAY, HTTP_ROUTE, NAMESPACE, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
-from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature, listeners, pods
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy import importing
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature, listeners, pods, traefik
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec, mistakes
 
 _GROUP = "gateway.networking.k8s.io"
@@ -173,3 +177,18 @@ def _described(
         "features": list(features),
         "addresses": [each["value"] for each in (gateway.get("status") or {}).get("addresses") or ()],
     }
+
+
+def gateway_image(params: dict[str, Any], check_mode: bool, progress: Progress) -> traefik.Result:
+    request = traefik.Request(
+        image=params["image"],
+        program=params["program"],
+        registry=params["registry"],
+        architecture=params["architecture"] or platforms.architecture(),
+        embedded=params["embedded"],
+        access=importing.access_to_sources(params, os.environ, Path.home(), may_lack_files=check_mode),
+        registries_conf=podman.registries_conf(),
+        check_mode=check_mode,
+        progress=progress,
+    )
+    return traefik.choose(request)

@@ -216,7 +216,6 @@ def test_nodes_without_the_label_to_spread_over_are_told_from_full_ones() -> Non
     step = pod_findings(live, PodSnapshot([live], [], []))[0].next_step
     assert "label the nodes with topology.kubernetes.io/zone (" in step
     assert "release_settings: {zone_spread: preferred}" in step
-    assert "ingress_topology_key" in step
     full = pod(conditions=UNSCHEDULABLE)
     assert "requests" in pod_findings(full, PodSnapshot([full], [], []))[0].next_step
 
