@@ -133,7 +133,7 @@ options:
   network_policy:
     description:
       - With V(enforced), the pod network refuses connections that no network policy allows. With V(observed), it only lists them (RV(refused)).
-      - If empty, a new cluster enforces policies. An existing one keeps its choice; if it never enforced any, it observes them.
+      - If empty, policies are enforced.
     type: str
     choices: ["", enforced, observed]
     default: ""

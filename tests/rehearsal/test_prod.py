@@ -135,7 +135,10 @@ NOT_WANTED = {
     ],
     "the inputs are complete": [f"slipway.platform.{role} : Stop if the inputs are not complete" for role in ("registry", "ingress", "postgres")],
     "the machine's cache has them": ["slipway.platform.secrets : Download the External Secrets definitions"],
-    "no service asks for a login": ["slipway.platform.ingress : Ensure the image of the login proxy"],
+    "no service asks for a login": [
+        "slipway.platform.ingress : Ensure the image of the login proxy",
+        "Check that no pod can forge a login",
+    ],
     "the sample services build their images": [
         "slipway.platform.image : Import the images that services name",
         "Check that the nodes can run the images that services name",

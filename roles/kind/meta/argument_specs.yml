@@ -185,8 +185,8 @@ argument_specs:
                 elements: str
       kind_network_policy:
         description: >-
-          C(enforced), or C(observed), which lets every connection pass and lists those that network policies would refuse. If empty, a new cluster
-          enforces policies. An existing one keeps its choice; if it never enforced any, it observes them. Upstream's node image ignores this setting.
+          C(enforced), or C(observed), which lets every connection pass and lists those that network policies would refuse. If empty, policies
+          are enforced. Upstream's node image ignores this setting.
         type: str
         choices: ["", enforced, observed]
         default: ""

@@ -129,7 +129,7 @@ def _foreseen(request: Request, engine: Engine) -> tuple[str, ...]:
             found += login.look(engine, controller)
         agent, release = pod_network.look(engine, controller), request.pod_network
         if agent and release:
-            found += pod_network.differences(agent, pod_network.wanted(agent, release, request.network_policy))
+            found += pod_network.differences(agent, pod_network.wanted(release, request.network_policy))
         return found + volumes.look(engine, controller, request.storage).differences
     except CommandFailed:
         return ("known when the API answers",)

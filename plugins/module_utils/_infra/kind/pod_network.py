@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import APPLY, IMPORT, Engine
 
-ENFORCED, OBSERVED = "enforced", "observed"
+ENFORCED = "enforced"
 
 _LOOK = """
 kubectl get daemonset --all-namespaces --selector app.kubernetes.io/name=pod-network --output \
@@ -61,9 +61,9 @@ def look(engine: Engine, controller: str) -> Agent | None:
     return Agent(*agents[0].split(" ", 1)) if agents else None
 
 
-def wanted(agent: Agent, release: Release, policies: str) -> Agent:
-    """Return the agent that a cluster should have. Without a decision (``policies`` is ""), a cluster that never enforced policies only observes them."""
-    return Agent(release.image, policies or agent.policies or OBSERVED)
+def wanted(release: Release, policies: str) -> Agent:
+    """Return the agent that a cluster should have. It enforces policies unless the run says otherwise."""
+    return Agent(release.image, policies or ENFORCED)
 
 
 def differences(agent: Agent, target: Agent) -> tuple[str, ...]:

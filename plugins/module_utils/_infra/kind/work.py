@@ -241,7 +241,7 @@ class Work:
         agent = self._agent = self._until_answered(lambda: pod_network.look(self._engine, cluster.node_names[0]))
         if agent is None or release is None:
             return ()
-        target = pod_network.wanted(agent, release, self._request.network_policy)
+        target = pod_network.wanted(release, self._request.network_policy)
         found = pod_network.differences(agent, target)
         if found:
             self._progress(f"cluster {cluster.name}: updating the pod network")

@@ -11,10 +11,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.va
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import permissions, provider
 
 _SERVICES = ("services_client_id", "services_secret")
 _FIELDS = (*provider.FIELDS, "access", *_SERVICES)
+
+FORGEABLE_LOGIN = Danger(
+    "forgeable_login",
+    "services",
+    "The cluster enforces no network policies, so each of its pods can call the service as any user.",
+)
 
 
 def login(settings: SettingsLike) -> dict[str, Any]:
@@ -43,6 +50,13 @@ def of_services(environment: EnvironmentLike) -> dict[str, Any]:
         return {}
     own = {name: given[name] for name in ("issuer_url", "groups_claim", "required_claims", "scopes", "ca_file") if given.get(name)}
     return {**own, "client_id": given.get("services_client_id") or given["client_id"]}
+
+
+def to_isolate(environment: EnvironmentLike) -> list[str]:
+    """Return the services behind a login, unless the cluster is known to enforce network policies."""
+    is_known = environment.settings.creates_eks or environment.cluster.get("network_policy") == "enforced"
+    services = environment.score.get("services") or {}
+    return [] if is_known else [name for name, service in services.items() if service.get("login") is not None]
 
 
 def mistakes(settings: SettingsLike) -> Iterator[Problem]:
@@ -119,6 +133,8 @@ FEATURE = Feature(
     view={
         "login": lambda environment: login(environment.settings),
         "login_of_services": of_services,
+        "logins_to_isolate": to_isolate,
         "login_secret": lambda environment: secret(environment.settings),
     },
+    dangers=(FORGEABLE_LOGIN,),
 )

@@ -159,7 +159,7 @@ def _probes(cluster: Cluster, subject: Subject, image: str) -> Iterator[tuple[st
         ):
             cluster.client.create(kind_of(each), each)
         probes = [TemporaryPod(own, namespace, mark | {mesh.LABEL: side}) for own, side in pods.items()]
-        network.start_idle(cluster, subject, image, probes, account=name)
+        network.start_idle(cluster, subject.deployment["spec"]["template"]["spec"], image, probes, account=name)
         address = cluster.need(POD, namespace, f"{name}-outside")["status"]["podIP"]
         sources = [{"source": {"serviceAccounts": [f"{namespace}/{name}"]}}, {"source": {"ipBlocks": [address]}}]
         allow = {"action": "ALLOW", "selector": theirs, "rules": [{"from": sources}]}

@@ -10,7 +10,7 @@ from __future__ import annotations
 import base64
 import secrets
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
@@ -19,7 +19,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, patches, pods
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, EVENT, NAMESPACE, NETWORK_POLICY, POD, SECRET
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, EVENT, NAMESPACE, NETWORK_POLICY, POD, SECRET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, is_ready
@@ -81,9 +81,15 @@ class Control:
 
         The first service lends the pods its user and its login to the registry.
         """
+        template = subject.deployment["spec"]["template"]["spec"]
+        names = [entry["name"] for entry in template.get("imagePullSecrets", [])]
+        return self.begin_like(template, lambda: [self._cluster.need(SECRET, subject.namespace, name) for name in names])
+
+    def begin_like(self, template: Object, pull_secrets: Callable[[], list[Object]]) -> tuple[Future[Outside], Future[Tried]]:
+        """Begin with pods that have the user and the nodes of a pod's spec."""
         with self._lock:
             if self._work is None:
-                outside = self._pool.submit(self._start, subject)
+                outside = self._pool.submit(self._start, template, pull_secrets)
                 self._work = outside, self._pool.submit(lambda: self._deny(outside.result()))
             return self._work
 
@@ -93,30 +99,29 @@ class Control:
             with suppress(SlipwayError):  # the checks have named the error, and the pods end by themselves
                 self._cluster.client.delete(NAMESPACE, None, self._free.namespace)
 
-    def _start(self, subject: Subject) -> Outside:
+    def _start(self, template: Object, pull_secrets: Callable[[], list[Object]]) -> Outside:
         cluster, namespace, image = self._cluster, self._free.namespace, self._tools.image
         word, port = f"slipway-{secrets.token_hex(8)}", 20000 + secrets.randbelow(10000)  # no policy names the port
         cluster.client.create(NAMESPACE, NAMESPACE.manifest(namespace))
-        for entry in subject.deployment["spec"]["template"]["spec"].get("imagePullSecrets", []):
-            secret = cluster.need(SECRET, subject.namespace, entry["name"])
-            copied = SECRET.manifest(entry["name"], namespace, type=secret["type"], data=secret["data"])
+        for secret in pull_secrets():
+            copied = SECRET.manifest(secret["metadata"]["name"], namespace, type=secret["type"], data=secret["data"])
             cluster.client.create(SECRET, copied)
         both = [TemporaryPod("free", namespace, _CALLER), TemporaryPod("outside", namespace)]
-        start_idle(cluster, subject, image, both, busy={"outside": programs.listen(port, word)})
+        start_idle(cluster, template, image, both, busy={"outside": programs.listen(port, word)})
         address = cluster.need(POD, namespace, "outside")["status"]["podIP"]
         listener = Outside(Peer("outside", address, port, "outside"), word, [])
         # A pod is ready before its program listens.
-        cluster.wait(lambda: _answered(connect(cluster, self._free, [listener.peer], 1), listener), DENY_SECONDS, 0.5)
+        cluster.wait(lambda: answered(connect(cluster, self._free, [listener.peer], 1), listener), DENY_SECONDS, 0.5)
         return Outside(listener.peer, word, connect(cluster, self._free, [listener.peer]))
 
     def _deny(self, outside: Outside) -> Tried:
         cluster, free = self._cluster, self._free
-        if not _answered(outside.control, outside):
+        if not answered(outside.control, outside):
             return outside.control
         deny_all = TemporaryPod("deny-all", free.namespace).policy({"matchLabels": _CALLER}, ingress=[], egress=[])
         cluster.client.create(NETWORK_POLICY, deny_all)
         # A policy needs a moment to reach the node. Where none is enforced, this waits until the deadline.
-        cluster.wait(lambda: not _answered(connect(cluster, free, [outside.peer], 1), outside), DENY_SECONDS, 0.5)
+        cluster.wait(lambda: not answered(connect(cluster, free, [outside.peer], 1), outside), DENY_SECONDS, 0.5)
         return connect(cluster, free, [outside.peer], 2)
 
 
@@ -139,7 +144,7 @@ def check(
     unsure = [peer for peer, result in tried if meshed and peer.type == "provided" and peer.name not in GREETING and not result["answer"]]
     allowed = {peer.name: bool(result["answer"]) for peer, result in tried if peer not in unsure}
     failures = [result["error"] for peer, result in tried if not result["answer"] and peer not in unsure]
-    answers = (_answered(inside, outside), _answered(control, outside), _answered(denied, outside))
+    answers = (answered(inside, outside), answered(control, outside), answered(denied, outside))
     return judge.network(judge.Network(allowed, *answers, failures, [peer.name for peer in unsure])), seen
 
 
@@ -160,7 +165,7 @@ def _provided(cluster: Cluster, subject: Subject) -> list[Peer]:
     return [Peer(entry["type"], entry["host"], int(entry["port"]), "provided") for entry in data if all(entry.get(key) for key in ENTRIES)]
 
 
-def _answered(results: Sequence[dict[str, Any]], outside: Outside) -> bool:
+def answered(results: Sequence[dict[str, Any]], outside: Outside) -> bool:
     return any(result["name"] == "outside" and result["answer"] == outside.word for result in results)
 
 
@@ -199,7 +204,7 @@ def _tried(peer: Peer, line: str, timeout: int) -> dict[str, Any]:
 
 def start_idle(
     cluster: Cluster,
-    subject: Subject,
+    template: Object,
     image: str,
     idle: Sequence[TemporaryPod],
     account: str = "",
@@ -207,9 +212,9 @@ def start_idle(
 ) -> None:
     """Start pods with BusyBox that only wait. Raise ``NotReady`` as soon as it is certain that one will not start.
 
+    ``template``: the spec of a pod, which lends its user, its nodes and its login to the registry.
     ``busy``: by the name of a pod, the command that it runs instead.
     """
-    template = subject.deployment["spec"]["template"]["spec"]
     container = {
         "name": IDLE,
         "image": image,

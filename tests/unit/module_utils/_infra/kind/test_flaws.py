@@ -207,12 +207,12 @@ def test_check_mode_shows_them_and_mends_none(standing: Standing) -> None:
     assert (foreseen.before, foreseen.after, foreseen.actions) == (done.before, done.after, done.actions)
 
 
-def test_the_pod_network_of_an_earlier_release_is_replaced_and_first_observes_policies(standing: Standing) -> None:
+def test_the_pod_network_of_an_earlier_release_is_replaced_and_observes_policies_on_request(standing: Standing) -> None:
     folder = standing.folder
     (folder / "agent").write_text("slipway.platform/pod-network:v1 \n")
     (folder / "image").write_bytes(b"image;")
     release = pod_network.Release("slipway.platform/pod-network:2", folder / "image", CHECKOUT / "roles/kind/files/node/manifests/default-cni.yaml")
-    standing.request = replace(standing.request, pod_network=release)
+    standing.request = replace(standing.request, pod_network=release, network_policy="observed")
     foreseen = standing.converge(check_mode=True)
     assert not (folder / "imported").exists()
     first = standing.converge()
@@ -232,7 +232,9 @@ def test_the_pod_network_of_an_earlier_release_is_replaced_and_first_observes_po
     ("now", "decision", "changes", "enforced"),
     [
         ("enforced", "", False, "enforced"),
-        ("observed", "", False, "not enforced"),
+        ("", "", True, "enforced"),
+        ("observed", "", True, "enforced"),
+        ("observed", "observed", False, "not enforced"),
         ("observed", "enforced", True, "enforced"),
         ("enforced", "observed", True, "not enforced"),
     ],

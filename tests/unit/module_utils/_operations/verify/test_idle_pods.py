@@ -22,8 +22,7 @@ def start(first_reason, events):
         need=lambda *_: {"metadata": {"name": "free", "uid": "1"}, "status": next(statuses)},
         wait=lambda has_started, *_: 1.0 if has_started() or has_started() else None,
     )
-    subject = SimpleNamespace(deployment={"spec": {"template": {"spec": {}}}})
-    network.start_idle(cluster, subject, "tools", [TemporaryPod("free", "verify")])
+    network.start_idle(cluster, {}, "tools", [TemporaryPod("free", "verify")])
 
 
 def test_a_pull_without_the_secret_gets_another_try():

@@ -18,8 +18,7 @@ def test_the_pods_of_a_verification_get_the_nodes_of_the_service():
     client = SimpleNamespace(create=lambda _kind, pod: created.append(pod))
     cluster = SimpleNamespace(client=client, wait=lambda *_: True)
     template = PLACEMENT | {"affinity": OF_NODES | {"podAntiAffinity": {"of": "the service's pods"}}}
-    subject = SimpleNamespace(deployment={"spec": {"template": {"spec": template}}})
-    network.start_idle(cluster, subject, "tools", [TemporaryPod("free", "verify"), TemporaryPod("outside", "verify")])
+    network.start_idle(cluster, template, "tools", [TemporaryPod("free", "verify"), TemporaryPod("outside", "verify")])
     assert [{key: pod["spec"][key] for key in PLACEMENT} for pod in created] == [PLACEMENT] * 2
 
 
