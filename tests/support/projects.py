@@ -6,9 +6,12 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import Result, project
 from support.tree import CHECKOUT
@@ -31,6 +34,19 @@ def install(folder: Path) -> Path:
 def run(folder: Path, collection: Path, check: bool = False, told: list[str] | None = None, **more: Any) -> Result:
     params = {"path": folder.name, "service": "", **more}
     return project(params, check, (told if told is not None else []).append, Started(folder.parent, collection, ()))
+
+
+def upgrade_accepting(folder: Path, collection: Path, told: list[str] | None = None, **more: Any) -> Result:
+    """Upgrade, and settle each conflict by taking Slipway's text. Return what a check has foretold."""
+    before, foretold = content(folder), run(folder, collection, check=True, upgrade=True, **more)
+    proposed = [path for path in foretold.files if path.endswith(".new")]
+    with pytest.raises(Conflict, match="without losing your changes") if proposed else nullcontext():
+        run(folder, collection, told=told, upgrade=True, **more)
+    for path in proposed:
+        original = path.removesuffix(".new")
+        assert (folder / original).read_text() == before[original]
+        (folder / path).rename(folder / original)
+    return foretold
 
 
 def commit(folder: Path) -> str:

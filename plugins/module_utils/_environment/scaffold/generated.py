@@ -107,14 +107,17 @@ class Authorship:
         own, new = self.own(file.path), marked(file.path, file.text, self.origins)
         if is_trust(file.path):  # a line of the old policy may let in somebody whom the new one keeps out
             known = {*new.marks, *base, *self.known_marks(file.path)}
-            lost = merging.overwrite((), own, new).lost
-            return Merged(file.text, [line for line in lost if own.marks[line.number - 1] not in known])
+            added = merging.overwrite((), own, new).lost
+            lost = [line for line in added if own.marks[line.number - 1] not in known]
+            return Merged(file.text, lost or merging.brought_back(base, own, new))
         merged = merging.merge(base, own, new)
         before = replace(file, text="".join(own.lines))
         merged = _without_doubled_keys(before, merged)
         after = replace(file, text=merged.text)
         is_broken = after != file and (not doubled.is_readable(after) or doubled.newly(before, after))
-        merged = merging.overwrite(base, own, new) if is_broken else merged
+        if is_broken:
+            merged = merging.overwrite(base, own, new)
+            merged = replace(merged, lost=merged.lost or merging.brought_back(base, own, new))
         return replace(merged, lost=doubled.with_key_lines(merged.lost, before, replace(file, text=merged.text)))
 
     def _texts(self, path: str) -> list[Entry]:

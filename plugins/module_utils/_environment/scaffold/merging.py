@@ -67,7 +67,7 @@ def comes_from(own: Marks, base: Marks) -> bool:
 
 
 def merge(base: Marks, own: Text, new: Text) -> Merged:
-    """Take the changes of both sides. Where both have changed the same place, take the new text."""
+    """Take the changes of both sides. Where both have changed the same lines, take the new text, and name the lost ones."""
     in_own, in_new = _places(base, own.marks), _places(base, new.marks)
     written_by_slipway = set(in_own.values())
     lines: list[str] = []
@@ -80,11 +80,45 @@ def merge(base: Marks, own: Text, new: Text) -> Merged:
         elif new.marks[of_new] == base[of_base]:
             kept |= {len(lines) + place - of_own.start: place + 1 for place in added}
             lines += own.lines[of_own]
+        elif places := _beside_change(own, of_own, added, new.lines[of_new], len(base[of_base])):
+            stretch = list(new.lines[of_new])
+            for place, position in places.items():
+                stretch.insert(position, own.lines[place])
+                kept[len(lines) + position] = place + 1
+            lines += stretch
         else:
             lines += new.lines[of_new]
             lost += _lost(own, added, new.marks[of_new]) if added else _returned(of_own, of_new)
         lines += new.lines[of_new.stop : of_new.stop + 1]
     return Merged("".join(lines), lost, kept)
+
+
+def _beside_change(own: Text, of_own: slice, added: Sequence[int], new: Sequence[str], replaced: int) -> dict[int, int]:
+    """Return the position among the new lines for each line that the team has only inserted; {} if one is in doubt.
+
+    ``replaced``: the number of Slipway's lines that the new ones replace. Indentation tells what a line belongs to, so
+    an insertion keeps its meaning only if its neighbours keep theirs.
+    """
+    untouched = [place for place in range(of_own.start, of_own.stop) if place not in added]
+    if not new or not untouched or len(untouched) != replaced:
+        return {}
+    old_depths = [_depth(own.lines[place]) for place in untouched]
+    new_depths = [_depth(line) for line in new]
+    positions = {}
+    for place in added:
+        position = place - of_own.start
+        if old_depths == new_depths or (place < untouched[0] and old_depths[0] == new_depths[0]):
+            positions[place] = position
+        elif place > untouched[-1] and old_depths[-1] == new_depths[-1]:
+            positions[place] = position + len(new) - replaced
+        else:
+            return {}
+    return positions
+
+
+def _depth(line: str) -> tuple[int, bool]:
+    """Return the indentation of a line, and whether it begins an item of a list."""
+    return len(line) - len(line.lstrip()), line.lstrip().startswith("- ")
 
 
 def without(merged: Merged, places: Collection[int]) -> Merged:
@@ -100,6 +134,18 @@ def overwrite(base: Marks, own: Text, new: Text) -> Merged:
     written_by_slipway = set(_places(base, own.marks).values())
     added = [place for place in range(len(own.lines)) if place not in written_by_slipway]
     return Merged("".join(new.lines), _lost(own, added, ()))
+
+
+def brought_back(base: Marks, own: Text, new: Text) -> list[Lost]:
+    """Name each place where the team has removed a line that the new text still has."""
+    places = _places(base, own.marks)
+    returning = set(new.marks) - set(own.marks)
+    numbers = set()
+    for place, line in enumerate(base):
+        if line in returning:
+            following = (in_own for in_base, in_own in places.items() if in_base > place)
+            numbers.add(min(following, default=len(own.lines)) + 1)
+    return [Lost(number, None) for number in sorted(numbers)]
 
 
 def _lost(own: Text, added: Sequence[int], kept: Marks) -> list[Lost]:

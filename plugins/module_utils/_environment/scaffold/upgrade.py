@@ -34,6 +34,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.scaf
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import Lost, Marks
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
 
+PROPOSED = ".new"
+"""The ending of Slipway's text beside a file with a conflict. The conflict is open for as long as that text is there."""
 _PLAYBOOKS, _SCENARIO = ("site.yml", "promote.yml", "certificates.yml"), "molecule/default/"
 _OBSOLETE = (f"{IAM}nonprod/trust-github.json", f"{IAM}nonprod/trust-gitlab.json")
 _SECRET = re.compile(
@@ -64,7 +66,8 @@ class Plan:
     """``before``: the text of each file that is written or removed; "" for a new one.
 
     ``left_behind``: the user's own policies and roles that trust another branch. ``foreign``: files of the team in the
-    place of Slipway's. ``merged``: files that keep changes of the team. ``lost``: the team's lines that a file loses.
+    place of Slipway's. ``merged``: files that keep changes of the team. ``lost``: the team's lines that a new text lacks.
+    ``conflicts``: the files that stay as they are for that reason.
     """
 
     written: list[File] = field(default_factory=list)
@@ -74,6 +77,7 @@ class Plan:
     foreign: list[str] = field(default_factory=list)
     merged: list[str] = field(default_factory=list)
     lost: dict[str, Sequence[Lost]] = field(default_factory=dict)
+    conflicts: list[str] = field(default_factory=list)
     differing: list[pins.Differing] = field(default_factory=list)
 
 
@@ -91,6 +95,8 @@ def plan(folder: Path, request: Request) -> Plan:
     former = _checked_direction(authorship, request)
     planned = Plan()
     entries = _plan_generated(planned, authorship, request, origin) | _plan_pins(planned, authorship, request)
+    planned.written = list(_sparing(planned, authorship))
+    planned.conflicts = [path for path in entries if path in planned.lost or (folder / f"{path}{PROPOSED}").exists()]
     planned.written += _missing_starters(folder, request.template)
     planned.written.append(Lock(entries, origin.branch, installed.version, installed.edition, former).file())
     planned.written = [file for file in planned.written if file.text != text_of(folder / file.path)]
@@ -98,6 +104,16 @@ def plan(folder: Path, request: Request) -> Plan:
     planned.before = {path: text_of(folder / path) for path in paths}
     planned.left_behind = _of_other_branches(folder, planned.before, origin.branch)
     return planned
+
+
+def _sparing(planned: Plan, authorship: Authorship) -> Iterator[File]:
+    """Yield the files to write. One that would lose a change of the team, or still has a conflict, gets a neighbour."""
+    for file in planned.written:
+        proposed = replace(file, path=file.path + PROPOSED)
+        if not (authorship.folder / proposed.path).exists():
+            yield proposed if file.path in planned.lost else file
+        elif authorship.locked.entries.get(file.path) != authorship.current[file.path]:  # else people may be editing it
+            yield proposed
 
 
 def _checked_direction(authorship: Authorship, request: Request) -> tuple[str, ...]:
@@ -203,8 +219,8 @@ def _has_pins(authorship: Authorship, path: str) -> bool:
 
 
 def refuse_loss(folder: Path, planned: Plan) -> None:
-    """Raise ``Conflict`` unless git can bring back each text that would be replaced, or that of lost pins."""
-    harmless = (lock.PATH, *(path for path in PINS if path not in planned.lost))
+    """Raise ``Conflict`` unless git can bring back each text that would be replaced."""
+    harmless = (lock.PATH, *PINS)
     replaced = [path for path, text in planned.before.items() if text and path not in harmless]
     top = source.repository(folder) if replaced else None
     changed = {top / each for each in source.uncommitted(folder)} if top else set()
@@ -237,8 +253,17 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
 def _steps_for_own_lines(planned: Plan) -> Iterator[str]:
     for path, lines in planned.lost.items():
         yield from (f"{path}: {_put_back(line)}" for line in lines)
+    for path in planned.conflicts:
+        yield f"edit {path}{PROPOSED} until it has all that you need, then: mv {path}{PROPOSED} {path}"
     if merged := [path for path in planned.merged if path in planned.before]:
         yield f"git diff: check that your changes still fit into {', '.join(merged)}"
+
+
+def refuse_conflicts(planned: Plan, **facts: Any) -> None:
+    if planned.conflicts:
+        cause = f"{', '.join(planned.conflicts)} can't be upgraded without losing your changes"
+        remedy = f"Slipway's text is beside each, in a file that ends in {PROPOSED}. Merge the two, and remove that file"
+        raise Conflict(f"{cause}. {remedy}", **facts)
 
 
 def notes(planned: Plan) -> Iterator[str]:

@@ -13,7 +13,7 @@ import sys
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import merging
-from support.projects import PIN, REPOSITORY, commit, content, edit, install, run
+from support.projects import PIN, REPOSITORY, commit, content, edit, install, run, upgrade_accepting
 from support.tree import CHECKOUT
 
 SERVICES = [{"name": "shop", "source": "services/shop"}]
@@ -108,7 +108,7 @@ def test_a_project_through_several_upgrades(tmp_path, slipway, seed):
         commit(shop)
         before, foretold = content(shop), run(shop, slipway, check=True, upgrade=True)
         assert content(shop) == before
-        done = run(shop, slipway, upgrade=True)
+        done = upgrade_accepting(shop, slipway)
         after = content(shop)
         assert done == foretold
         assert {path for path in after if before.get(path) != after[path]} == {*written} & {*renewed} | {"slipway.lock"}
@@ -150,10 +150,53 @@ def test_a_merge_that_breaks_a_file_is_given_up_and_no_credential_is_shown(shop,
     edit(shop / ".gitlab-ci.yml", "# end\n", "# end\n  - two\n  - TOKEN=hunter2 three\n")
     commit(shop)
     edit(template, "  - one", "  one: 1")
-    steps = "\n".join(run(shop, slipway, upgrade=True).steps)
+    steps = "\n".join(upgrade_accepting(shop, slipway).steps)
     assert (shop / ".gitlab-ci.yml").read_text() == template.read_text()
     assert "line 6 if you still need it: `- two`" in steps
     assert ("line 7" in steps, "hunter2" in steps) == (True, False)
+
+
+def test_a_step_above_a_changed_action_stays(shop, slipway):
+    workflow, step = ".github/workflows/deliver.yml", "      - run: scripts/connect-vpn\n"
+    edit(shop / workflow, "      - uses: actions/checkout@", step + "      - uses: actions/checkout@")
+    commit(shop)
+    edit(slipway / "examples/project" / workflow, "actions/checkout@", "actions/checkout@newer")
+    run(shop, slipway, upgrade=True)
+    assert step + "      - uses: actions/checkout@newer" in (shop / workflow).read_text()
+
+
+def test_a_line_below_a_step_that_slipway_removes_is_a_conflict():
+    base = ["- run: a\n", "- run: b\n", "- run: c\n"]
+    own = [*base[:2], "  env: {OWN: 1}\n", base[2]]
+    merged = merging.merge(text(base).marks, text(own), text([base[0], base[2]]))
+    assert [line.number for line in merged.lost] == [3]
+
+
+def test_a_conflict_fails_each_upgrade_until_slipways_text_is_gone(shop, slipway):
+    edit(shop / "scripts/deliver", "set -euo pipefail", "set -eux")
+    commit(shop)
+    edit(slipway / "examples/project/scripts/deliver", "set -euo pipefail", "set -Eeuo pipefail")
+    own, proposed = (shop / "scripts/deliver").read_text(), shop / "scripts/deliver.new"
+    for merged_so_far in ("", "# half merged\n"):
+        with pytest.raises(Conflict, match="scripts/deliver can't be upgraded"):
+            run(shop, slipway, upgrade=True)
+        assert (shop / "scripts/deliver").read_text() == own
+        assert "set -Eeuo pipefail" in proposed.read_text()
+        assert proposed.read_text().endswith(merged_so_far)
+        proposed.write_text(proposed.read_text() + "# half merged\n")
+    proposed.unlink()
+    assert not run(shop, slipway, upgrade=True).changed
+
+
+def test_a_trust_policy_gets_back_no_line_that_the_team_has_removed(shop, slipway):
+    policy = shop / "inventories/iam/dev/trust-github.json"
+    narrowed = "".join(line for line in policy.read_text().splitlines(keepends=True) if '"repo:acme/shop:' not in line)
+    assert narrowed != policy.read_text()
+    policy.write_text(narrowed)
+    commit(shop)
+    with pytest.raises(Conflict, match=r"dev/trust-github\.json can't be upgraded"):
+        run(shop, slipway, upgrade=True, **REPOSITORY | {"repository": "cart"})
+    assert policy.read_text() == narrowed
 
 
 def test_no_advice_doubles_a_key(shop, slipway):
@@ -163,7 +206,7 @@ def test_no_advice_doubles_a_key(shop, slipway):
     edit(shop / ".gitlab-ci.yml", "c: 1\n", "c: 1\nworkflow:\n  rules: []\nown: 1\n")
     commit(shop)
     edit(template, "c: 1\n", "c: 1\nworkflow: {name: new}\n")
-    steps = [step for step in run(shop, slipway, upgrade=True).steps if "your line" in step]
+    steps = [step for step in upgrade_accepting(shop, slipway).steps if "your line" in step]
     assert ["into the key in line 4, without repeating" in step for step in steps] == [True, True, False]
     assert "put back your line 6" in steps[2]
 
@@ -171,7 +214,7 @@ def test_no_advice_doubles_a_key(shop, slipway):
 def test_an_own_subject_in_a_trust_policy_is_named_and_the_projects_values_are_not(shop, slipway):
     edit(shop / "inventories/iam/dev/trust-github.json", '"repo:', '"repo:acme/shop:pull_request",\n"repo:')
     commit(shop)
-    steps = run(shop, slipway, upgrade=True, **REPOSITORY | {"repository": "cart"}).steps
+    steps = upgrade_accepting(shop, slipway, **REPOSITORY | {"repository": "cart"}).steps
     [step] = [step for step in steps if "put back" in step]
     assert "pull_request" in step
     assert [path for path in shop.glob("inventories/**/*.json") if "acme/shop" in path.read_text()] == []
@@ -188,7 +231,7 @@ def test_the_teams_requirements_stay_or_are_named(shop, slipway):
     edit(slipway / "examples/project/requirements.yml", "version: 11.4.0", "version: 11.5.0")
     edit(slipway / "requirements.lock", f"\n{pins['bcrypt']}", "\nbcrypt==77.0")
     before, told = content(shop), []
-    run(shop, slipway, told=told, upgrade=True)
+    upgrade_accepting(shop, slipway, told)
     after = content(shop)
     raised = before["requirements.txt"].replace("hvac==0.1", pins["hvac"]).replace(pins["bcrypt"], "bcrypt==77.0")
     assert after["requirements.txt"] == raised

@@ -116,14 +116,14 @@ def test_options_name_another_repository(run, shop):
     assert "repo:acme@12/cart@34:" in (shop / "inventories/vault/prod-github.json").read_text()
 
 
-def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(run, earlier):
+def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(run, installed, earlier):
     commit(earlier)
     before = content(earlier)
     shown = run(earlier, check=True, upgrade=True, commit=PIN)
     assert content(earlier) == before
-    assert run(earlier, upgrade=True, commit=PIN) == shown
+    assert projects.upgrade_accepting(earlier, installed, commit=PIN) == shown
     after = content(earlier)
-    assert {path for path in {*before, *after} if before.get(path) != after.get(path)} == set(shown.files)
+    assert {path for path in {*before, *after} if before.get(path) != after.get(path)} == {path.removesuffix(".new") for path in shown.files}
     assert after["scripts/deliver"] == (CHECKOUT / "examples/project/scripts/deliver").read_text()
     assert not [path for path in after if path.startswith((".github", "inventories/iam/nonprod"))]
     for name, account in (("dev", "1" * 12), ("stage", "1" * 12), ("prod", "2" * 12)):
@@ -141,9 +141,9 @@ def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(run, ear
     assert not run(earlier, upgrade=True, commit=PIN).changed
 
 
-def test_the_steps_whose_signs_the_project_shows_are_printed_once(run, earlier):
+def test_the_steps_whose_signs_the_project_shows_are_printed_once(run, installed, earlier):
     commit(earlier)
-    printed = "\n".join(run(earlier, upgrade=True, commit=PIN).steps)
+    printed = "\n".join(projects.upgrade_accepting(earlier, installed, commit=PIN).steps)
     assert "Give runs access to the namespace `kube-system`" in printed
     assert "Replace the pipeline's role, which" in printed
     assert "/docs/start/upgrade.md#replace-the-role-slipway-deliver" in printed
@@ -226,11 +226,12 @@ def test_two_new_branches_are_refused(run, shop):
     ("path", "line"),
     [("requirements.yml", "  - amazon.aws  # for Ada\n"), ("requirements.txt", "PyYAML==5  # for Ada\n")],
 )
-def test_no_comment_is_lost_that_git_lacks(run, shop, path, line):
+def test_no_comment_is_lost(run, shop, path, line):
     commit(shop)
     (shop / path).write_text((shop / path).read_text() + line)
-    with pytest.raises(Conflict, match=f"could not bring back {path}:"):
+    with pytest.raises(Conflict, match=f"{path} can't be upgraded without losing your changes"):
         run(shop, upgrade=True, commit=OTHER)
+    assert (shop / path).read_text().endswith(line)
 
 
 def test_a_checkout_of_slipway_is_not_upgraded(run):
