@@ -27,11 +27,11 @@ RESUME = "-e resume=true -e promotion_policy=shop/inventories/prod/policy.yml"
 
 def promotion(environment: str, version: str, candidate: str, requester: str = "ada", commit: str = "HEAD", more: str = IN_TURN) -> str:
     options = f"-e version={version} -e candidate={candidate} -e requester={requester} -e commit={commit} -e provision=true {more}"
-    return f"ansible-playbook slipway.platform.promote -i {environment} -e slipway_state_dir=kept/{environment} {options}"
+    return f"ansible-playbook promote.yml -i {environment} -e slipway_state_dir=kept/{environment} {options}"
 
 
 def playbooks(pipeline: Pipeline) -> list[str]:
-    return [call.split()[1].rpartition(".")[2] for call in pipeline.calls("ansible-playbook")]
+    return [call.split()[1].removeprefix("slipway.platform.").removesuffix(".yml") for call in pipeline.calls("ansible-playbook")]
 
 
 @pytest.fixture
@@ -53,7 +53,7 @@ def test_a_merge_is_built_released_scanned_and_verified_in_dev(pipeline: Pipelin
     done = pipeline.run(DELIVER, "dev")
     assert (done.returncode, done.stderr) == (0, "")
     assert pipeline.calls("ansible-playbook") == [
-        f"ansible-playbook slipway.platform.site -i dev -e slipway_state_dir=kept/dev -e tag=COMMIT -e requester=ada {IN_TURN}",
+        f"ansible-playbook site.yml -i dev -e slipway_state_dir=kept/dev -e tag=COMMIT -e requester=ada {IN_TURN}",
         "ansible-playbook slipway.platform.scan -i dev -e slipway_state_dir=kept/dev -e services_only=true",
         f"ansible-playbook slipway.platform.verify -i dev -e slipway_state_dir=kept/dev {IN_TURN}",
     ]

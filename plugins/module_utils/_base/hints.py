@@ -12,8 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._base import own_playbooks
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, flags, spelled, spelled_variable
 
 SCRIPT = "_SLIPWAY_SCRIPT"
@@ -146,16 +145,10 @@ class Started:
     def _playbook(self, name: str) -> str:
         root = self.collection.resolve()
         if root.parts[-3:] == _INSTALLED:
-            return f"{name}.yml" if self._has_playbook(name) else f"slipway.platform.{name}"
+            own = own_playbooks.find(self.folder, name)
+            return own.path.name if own else f"slipway.platform.{name}"
         short = root / f"{name}.yml"
         return self._near(short if short.exists() else root / f"playbooks/{name}.yml")
-
-    def _has_playbook(self, name: str) -> bool:
-        """Tell whether the project has a file of this name that imports the collection's playbook."""
-        try:
-            return f"slipway.platform.{name}".encode() in read_file(self.folder / f"{name}.yml", KEPT)
-        except (OSError, SlipwayError):
-            return False
 
     def _near(self, path: Path) -> str:
         return str(path.relative_to(self.folder) if path.is_relative_to(self.folder) else path)

@@ -1,3 +1,3 @@
 ---
 - name: Build, provision and deploy the environment
-  ansible.builtin.import_playbook: slipway.platform.site
+  ansible.builtin.import_playbook: ../../site.yml

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import own_playbooks
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import INVENTORY, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients import git
@@ -20,11 +21,11 @@ _WORD = re.compile(r"[\w.@+/-]+")
 
 
 def of_settings(project: Path, settings: Collection[Path]) -> set[Path]:
-    """Return inventories and policies, the files that they link to or name, and Ansible's configuration.
+    """Return inventories and policies, the files that they link to or name, and Ansible's configuration and playbooks.
 
     Any variable may name a file, also in a template. So each word counts that is the path of one.
     """
-    paths = {project / "ansible.cfg", *settings}
+    paths = {project / "ansible.cfg", *settings, *_own_plays(project)}
     for top in settings:
         folder = top if top.is_dir() else top.parent
         for file in files_below(top):
@@ -32,6 +33,13 @@ def of_settings(project: Path, settings: Collection[Path]) -> set[Path]:
             paths.update(_named_in(file, [project, folder]))
     resolved = {path.resolve() for path in paths}
     return {path for path in resolved if not project.resolve().is_relative_to(path)}
+
+
+def _own_plays(project: Path) -> list[Path]:
+    """Return the playbooks with plays of the team, and the folder in which those find their roles."""
+    found = filter(None, (own_playbooks.find(project, name) for name in ("site", "promote")))
+    files = [file for playbook in found if playbook.has_plays for file in playbook.files]
+    return [*files, project / "roles"] if files else []
 
 
 def _named_in(file: Path, folders: Collection[Path]) -> Iterator[Path]:

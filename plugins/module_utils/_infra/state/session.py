@@ -17,6 +17,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, TextIO
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import own_playbooks
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound
@@ -86,7 +87,14 @@ class EnvironmentSession:
     def playbook(self, name: str, variables: Mapping[str, str]) -> list[str]:
         """Return the command for a playbook, to be run in the project. Ansible would evaluate the variables as templates, unless they are marked."""
         marked = {key: {"__ansible_unsafe": value} for key, value in variables.items() if key not in FLAGS}
-        return [self.ansible, f"slipway.platform.{name}", "-i", str(self.inventory), *(["-e", json.dumps(marked)] if marked else []), *flags(variables)]
+        return [self.ansible, self._playbook_for(name), "-i", str(self.inventory), *(["-e", json.dumps(marked)] if marked else []), *flags(variables)]
+
+    def _playbook_for(self, name: str) -> str:
+        if own := own_playbooks.find(self.project, name):
+            return own.path.name
+        if other := own_playbooks.named(self.project, name):
+            self.progress(f"{other.name} does not run, since it does not import slipway.platform.{name}")
+        return f"slipway.platform.{name}"
 
     @cached_property
     def note(self) -> inventory_cache.Note:

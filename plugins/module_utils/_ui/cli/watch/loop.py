@@ -13,7 +13,7 @@ from functools import cache, partial
 from pathlib import Path
 from typing import NoReturn
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import lock
+from ansible_collections.slipway.platform.plugins.module_utils._base import lock, own_playbooks
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
@@ -97,6 +97,12 @@ class Watch:
         settings = [(root / each).resolve() for each in ("inventories", self.place.inventory, "ansible.cfg")]
         return Project(services, settings)
 
+    def _playbook(self, need: Need) -> list[str]:
+        """The quicker ``services`` would leave out the team's own plays that have one of its tags."""
+        name, variables = _PLAYS[need]
+        site = own_playbooks.find(self.place.project, "site")
+        return self.place.playbook("site" if site and site.has_plays else name, variables)
+
     def _obey_policy(self) -> None:
         name, command = self.place.note.home["environment"], f"./slipway {self.place.inventory.name}"
         if self._gets_promotions():
@@ -118,7 +124,7 @@ class Watch:
         """Release, and wait for a change that needs another release. Return what it needs."""
         files = Files(project.folders, project.named)
         built = files.look()
-        status = programs.playbook([*self.place.playbook(*_PLAYS[need]), *self.extra], self.place.project)
+        status = programs.playbook([*self._playbook(need), *self.extra], self.place.project)
         if status == programs.INTERRUPTED:
             raise KeyboardInterrupt
         if status:

@@ -1,0 +1,68 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the playbooks of a project that wrap Slipway's, so that every way in runs the team's own plays.
+
+A file counts only if it imports Slipway's playbook of its name: an older Ansible project may have a ``site.yml`` or a
+``backup.yml`` for its servers. ``scripts/deliver`` of a project has the same rule, and a test compares the two.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+
+_IMPORT = re.compile(r"""^[^#\n]*import_playbook["']?:[ \t]*["']?([^"'\s,}]+)""", re.MULTILINE)
+_PLAY = re.compile(r"""^[^#\n]*\bhosts["']?:""", re.MULTILINE)
+_LAST_STAGE = {"site": "deploy"}
+"""A team may import the stages one by one, to put its plays between them."""
+
+
+@dataclass(frozen=True)
+class OwnPlaybook:
+    """``files``: the playbook, and those of the project that it imports. ``has_plays``: it does more than import."""
+
+    path: Path
+    files: tuple[Path, ...]
+    has_plays: bool
+
+
+def named(project: Path, name: str) -> Path | None:
+    """Return the project's file with the name of a playbook, whatever it does."""
+    candidates = (project / f"{name}.yml", project / f"{name}.yaml")
+    return next((path for path in candidates if path.is_file()), None)
+
+
+def find(project: Path, name: str) -> OwnPlaybook | None:
+    """Return the project's playbook that takes the place of ``slipway.platform.<name>``."""
+    path = named(project, name)
+    if path is None:
+        return None
+    texts: dict[Path, str] = {}
+    imported = set(_of_slipway(path.resolve(), texts))
+    if not imported & {name, _LAST_STAGE.get(name)}:
+        return None
+    return OwnPlaybook(path, tuple(texts), any(map(_PLAY.search, texts.values())))
+
+
+def _of_slipway(path: Path, texts: dict[Path, str]) -> Iterator[str]:
+    """Yield the names of Slipway's playbooks that a file imports, and add the team's files on the way to ``texts``."""
+    if path.parent == (ROOT / "playbooks").resolve():  # a clone imports them by their paths
+        yield path.stem
+        return
+    if path in texts:
+        return
+    try:
+        texts[path] = read_file(path, KEPT).decode(errors="replace")
+    except (OSError, SlipwayError):  # a playbook of another collection, or one whose absence Ansible reports
+        return
+    for target in _IMPORT.findall(texts[path]):
+        if target.startswith("slipway.platform."):
+            yield target.removeprefix("slipway.platform.")
+        else:
+            yield from _of_slipway((path.parent / target).resolve(), texts)
