@@ -5,12 +5,13 @@
   tags: ingress
 
 # As a fact, since the role's own inputs would otherwise ask for themselves.
-- name: Note the inventory's values for a load balancer in front of a cluster that tells none
+- name: Note what the inventory says about a cluster that tells nothing itself
   ansible.builtin.set_fact:
     __slipway_alb:
       cidrs: "{{ ingress_cidrs | default([]) }}"
       tags_allowed: "{{ ingress_tags_allowed | default(false) }}"
-  when: ingress_provider == 'aws' and cluster_provider != 'eks'
+    __slipway_embedded: "{{ ingress_embedded | default(false) }}"
+  when: (ingress_provider == 'aws' and cluster_provider != 'eks') or ingress_embedded is defined
   tags: ingress
 
 - name: Ensure the gateway
@@ -28,7 +29,7 @@
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
     ingress_hostnames: "{{ slipway.hosts }}"
     ingress_addresses: "{{ slipway.gateway.addresses }}"
-    ingress_embedded: "{{ hostvars[inventory_hostname].ingress_embedded | default(cluster_provider == 'kind') }}"
+    ingress_embedded: "{{ cluster_provider == 'kind' or __slipway_embedded | default(false) | bool }}"
     ingress_routes: "{{ slipway.route_limits }}"
     ingress_records: "{{ __slipway_records | default('add') }}"
     ingress_dns_context: "{{ slipway.dns.context }}"

@@ -61,7 +61,8 @@ def problems(
     origins = _origins(variables, typed, lambda name: sources.last_with(name, paths))
     given = {name: reader.variable(name, origin, name in typed) for name, origin in origins.items() if origin and not _is_own(origin)}
     settings = Settings.read(lambda name: evaluated(templar, variables, name) if name in providers.CHOICES else None)
-    inventory = check.Inventory(given, reader.value, settings, folder, list(variables.get("groups", ())), member_of)
+    restoring = variables.get("slipway_stage") in ("rollback", "restore")
+    inventory = check.Inventory(given, reader.value, settings, folder, list(variables.get("groups", ())), member_of, restoring)
     return check.check(inventory, catalogue, sources, others, misread)
 
 

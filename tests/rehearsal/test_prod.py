@@ -60,7 +60,7 @@ NOT_WANTED = {
     ],
     "the user can read the state": ["End a check that can't read the state"],
     "the inventory has a single host": ["Leave each environment to one host"],
-    "the role eks tells the network": ["Note the inventory's values for a load balancer in front of a cluster that tells none"],
+    "the role eks tells the network": ["Note what the inventory says about a cluster that tells nothing itself"],
     "the cluster is not OpenShift": ["Ensure that OpenShift admits the pods of the roles"],
     "observability_profile is minimal": ["Name the rules that nothing evaluates"],
     "no other run changes the environment": [

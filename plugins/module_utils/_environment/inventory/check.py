@@ -61,6 +61,11 @@ class Inventory:
     folder: Path | None = None
     groups: Collection[str] = ()
     member_of: Collection[str] = ()
+    restoring: bool = False
+    """Whether the run is a rollback or a restore, which a probable mistake must not hold up."""
+
+    def is_strict(self) -> bool:
+        return is_on(self.value(STRICT)) if STRICT in self.variables else not self.restoring
 
 
 def check(
@@ -79,7 +84,7 @@ def check(
     found = sorted(set(run.problems()), key=lambda problem: (problem.location, problem.subject, problem.cause))
     # Another check reads a variable with a wrong form as something else, and so reports only consequences.
     malformed = {problem.variable for problem in found if problem.stops}
-    found = settle(found, lambda: STRICT in inventory.variables and is_on(inventory.value(STRICT)))
+    found = settle(found, inventory.is_strict)
     refused = {problem.subject for problem in found if problem.stops}
     others = [*(version for version in misread if version.subject not in refused), *others]
     new = [other for other in others if other.variable not in malformed]
@@ -237,11 +242,11 @@ class _Check:
         elif stray := invisible.stray(name, prose=False):
             yield from self._about(name, Severity.CONDITIONAL, "the name contains an invisible character", "" if variable.origin.line else stray)
         elif not used and name.startswith(names.PREFIX):
-            yield from self._about(name, Severity.WARNING, "Slipway has no such variable", _KEEP)
+            yield from self._about(name, Severity.CONDITIONAL, "Slipway has no such variable", _KEEP)
         elif not used and not variable.typed:
             yield from self._too_far_left(name, variable)
             for key in filter(self._is_unset, variable.keys):
-                yield from self._about(name, Severity.WARNING, values.NO_SETTING, f"if you mean that, {values.TOP_LEVEL}", key)
+                yield from self._about(name, Severity.CONDITIONAL, values.NO_SETTING, f"if you mean that, {values.TOP_LEVEL}; {_KEEP}", key)
 
     @cached_property
     def _nested(self) -> dict[str, Schema]:
@@ -256,7 +261,7 @@ class _Check:
         if above in parents:
             yield from self._about(name, Severity.CONDITIONAL, f"is not a variable, but a key of {above}", f"indent it; {_KEEP}")
         elif lacking := [each for each in parents if name in values.keys_of(self._nested[each]) and _lacks(self.inventory.value(each), name)]:
-            yield from self._about(name, Severity.WARNING, f"is not a variable, but a key of {' and '.join(lacking)}", f"move it there; {_KEEP}")
+            yield from self._about(name, Severity.CONDITIONAL, f"is not a variable, but a key of {' and '.join(lacking)}", f"move it there; {_KEEP}")
 
     # --- files
 
@@ -278,7 +283,7 @@ class _Check:
                 same_group = other.parent == path.resolve().parent != folder / "group_vars"
                 if other != path.resolve() and other.is_file() and (same_group or not other.is_relative_to(folder)):
                     message = f"has no effect, because {self.sources.shown(str(other))} sets it, too"
-                    yield Problem.in_file(document.at_key((name,), message, "keep one"), Severity.WARNING)
+                    yield Problem.in_file(document.at_key((name,), message, "keep one"), Severity.CONDITIONAL)
 
 
 def _has_key(found: Schema, name: str) -> bool:

@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.inve
 UNKNOWN: Any = object()
 """Stands for a value that the check must not see: it is encrypted, or a template that may give a secret."""
 
+_KEEP_KEY = "if the name is your own, add it to slipway_own_variables"
 NO_SETTING = "has the name of a setting, but is none here"
 TOP_LEVEL = "it is a variable of its own: write it at the top level, without indentation"
 
@@ -57,7 +58,7 @@ class Check:
         for each in nesting.misplaced(self.document.data[name], schema, (name,)):
             told = any(problem.path == path_text(each.path) for problem in problems)
             if each.path in self._chosen and not told and not _OF_OTHER_PROGRAMS.intersection(each.path) and not self.is_own(str(each.path[-1])):
-                self._add(Severity.WARNING, self.document.at_key(each.path, NO_SETTING, f"if you mean that, {each.advice}"))
+                self._add(Severity.CONDITIONAL, self.document.at_key(each.path, NO_SETTING, f"if you mean that, {each.advice}; {_KEEP_KEY}"))
         return [*self._found, *(Problem.in_file(each) for each in problems if each.path not in self._unknown)]
 
     def _add(self, severity: Severity, parsed: in_files.Problem) -> None:
@@ -118,7 +119,7 @@ class Check:
         if fault := rules.of_key(at.keys, key):
             self._add(Severity.ERROR, self.document.at_key(path, *fault))
         elif self.is_unset(key) and not at.keys.endswith("*") and not self.is_own(key):
-            self._add(Severity.WARNING, self.document.at_key(path, NO_SETTING, f"if you mean that, {TOP_LEVEL}"))
+            self._add(Severity.CONDITIONAL, self.document.at_key(path, NO_SETTING, f"if you mean that, {TOP_LEVEL}; {_KEEP_KEY}"))
 
     def _scalar(self, value: Any, schema: Schema, kinds: list[str], at: _At) -> Any:
         place = self.document.places.get(at.path)

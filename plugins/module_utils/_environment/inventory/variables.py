@@ -49,7 +49,10 @@ _COMMON: Variables = {
         "Dangers that you accept, each with the names for which you do. The reference has a page with all waivers.",
         {"options": dict.fromkeys(sorted(DANGERS), TEXTS)},
     ),
-    STRICT: ("Whether a probable mistake in the inventory stops a run. Otherwise it is a warning.", {"type": "bool", "default": False}),
+    STRICT: (
+        "Whether a probable mistake in the inventory stops a run. Unless you set this, a rollback and a restore only warn.",
+        {"type": "bool", "default": True},
+    ),
     OWN: ("Names of your own variables that resemble Slipway's, with C(*) for any text. They are not checked.", TEXTS),
     "cluster_provider": ("Type of cluster. V(kind) is embedded in this machine.", {"choices": list(PROVIDERS["cluster_provider"])}),
     "cluster_kubeconfig": ("Kubeconfig of an existing cluster.", {}),

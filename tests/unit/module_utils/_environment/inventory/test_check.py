@@ -141,7 +141,7 @@ def test_a_version_that_yaml_misreads_is_a_single_error(tmp_path: Path, strict: 
 def test_a_byte_order_mark_and_windows_line_ends_change_nothing(tmp_path: Path) -> None:
     text = f"ingress_replicas: 010\n{CONTEXT}redis_timout: 1\n"
     assert of_text(tmp_path, "\ufeff" + text.replace("\n", "\r\n")) == of_text(tmp_path, text)
-    assert len(of_text(tmp_path, text).warnings) == 2
+    assert len(of_text(tmp_path, text).mistakes) == 2
 
 
 def test_secrets_and_own_variables_are_neither_evaluated_nor_shown(tmp_path: Path) -> None:
@@ -151,28 +151,38 @@ def test_secrets_and_own_variables_are_neither_evaluated_nor_shown(tmp_path: Pat
 mysql_storage: "{{{{ hidden }}}}"\ns3_storage: "{{{{ own }}}}"\nmysql_timout: !vault |\n  {vaulted}
 promotion_signer: s3cret\n{SERVICE}    variables: {{DB_PASSWORD: 0123}}\n"""
     found = of_text(tmp_path, text)
-    assert [line.split(": ")[1] for line in (*found.mistakes, *found.warnings)] == ["promotion_signer", "mysql_timout"]
+    assert [line.split(": ")[1] for line in (*found.mistakes, *found.warnings)] == ["mysql_timout", "promotion_signer"]
     assert "s3cret" not in str(found)
     assert not (tmp_path / "ran").exists()
 
 
 def test_variables_in_the_file_of_hosts_and_on_the_command_line(tmp_path: Path) -> None:
     hosts = "all:\n  hosts:\n    localhost:\n      redis_timout: 1\n  vars:\n    kind_name: a\n    eks_nat: single\n    cluster_provider: kind\n"
-    found = [line.removeprefix(f"{tmp_path}/") for line in of_folder(inventory(tmp_path, hosts=hosts), {"release_patiense": "1"}).warnings]
+    verdict = of_folder(inventory(tmp_path, hosts=hosts), {"release_patiense": "1"})
+    found = [line.removeprefix(f"{tmp_path}/") for line in (*verdict.mistakes, *verdict.warnings)]
+    assert len(verdict.mistakes) == 2
     assert [line.partition(";")[0] for line in found] == [
         "-e: release_patiense: unknown variable",
         "hosts.yml:4:7: redis_timout: unknown variable",
         "hosts.yml:6:5: kind_name: has no effect, because the playbooks derive this input of the role",
         "hosts.yml:7:5: eks_nat: has no effect with `cluster_provider: kind`",
     ]
-    assert len(of_folder(tmp_path, {"cluster_provider": "existing", "kind_name": "b"}).warnings) == 1, "-e is for a single run"
+    typed = of_folder(tmp_path, {"cluster_provider": "existing", "kind_name": "b"})
+    assert (len(typed.mistakes), typed.warnings) == (1, []), "-e is for a single run"
+
+
+@pytest.mark.parametrize(("stage", "stops"), [("deploy", True), ("promote", True), ("rollback", False), ("restore", False)])
+def test_a_misspelt_variable_holds_up_no_way_back(tmp_path: Path, stage: str, stops: bool) -> None:
+    text = f"slipway_own_variables: [slipway_stage]\nslipway_stage: {stage}\nslipway_backup: {{keep: 35d}}\n"
+    found = of_text(tmp_path, text)
+    assert (len(found.mistakes), len(found.warnings)) == (stops, not stops)
 
 
 def test_files_that_ansible_skips_or_overrides(tmp_path: Path) -> None:
     folder = inventory(tmp_path / "dev", group_vars__all="redis_timeout: 1", group_vars__wep="a: 1", **{"group_vars__all.yaml": "a: 1"})
     (tmp_path / "shared.yml").write_text("redis_timeout: 2")
     (folder / "group_vars/web.yml").symlink_to(tmp_path / "shared.yml")
-    assert [line.replace(f"{tmp_path}/", "") for line in of_folder(folder).warnings] == [
+    assert [line.replace(f"{tmp_path}/", "") for line in of_folder(folder).mistakes] == [
         "dev/group_vars/all.yaml:1:1: Ansible does not read this file; it reads only all.yml; move the variables there",
         "dev/group_vars/all.yml:1:1: redis_timeout: has no effect, because shared.yml sets it, too; keep one",
         "dev/group_vars/wep.yml:1:1: Ansible does not read this file; there is no group wep; did you mean `web.yml`?",
@@ -181,7 +191,7 @@ def test_files_that_ansible_skips_or_overrides(tmp_path: Path) -> None:
 
 def test_true_and_false_have_the_place_that_counts(tmp_path: Path) -> None:
     files = {"group_vars__all__a": "release_force: true", "group_vars__all__b.json": '{"release_force": false,\n\t"kind_snapshot": true}'}
-    assert [line.replace(f"{tmp_path}/group_vars/all/", "").partition(";")[0] for line in of_folder(inventory(tmp_path, **files)).warnings] == [
+    assert [line.replace(f"{tmp_path}/group_vars/all/", "").partition(";")[0] for line in of_folder(inventory(tmp_path, **files)).mistakes] == [
         "a.yml:1:1: release_force: has no effect, because b.json sets it, too",
         "b.json:2:2: kind_snapshot: unknown variable",
     ]

@@ -25,6 +25,7 @@ SET_FACT = "ansible.builtin.set_fact"
 PASSED_ON = {
     "eks_oidc": ({"issuer_url": "https://a.example", "client_id": "a"}, {}, "eks"),
     "ingress_cidrs": (["10.1.0.0/16"], OWN_CLUSTER, "ingress"),
+    "ingress_embedded": (True, OWN_CLUSTER | {"ingress_provider": "local"}, "ingress"),
     "ingress_tags_allowed": (True, OWN_CLUSTER, "ingress"),
     "observability_storage_class": ("fast", {}, "provision/observability_facts"),
 }
