@@ -15,6 +15,7 @@ import re
 import shutil
 
 import pytest
+import yaml
 from strangers.project import HERE, Project, configure
 from support import go
 from support.waiting import until
@@ -25,12 +26,28 @@ FIRST = "v1.0.0"
 
 project = Project("shop", "slipway-strangers")
 types, approved = project.types, project.approved
+OWN_RUNS = project.folder.parent / "own-runs"
 
 
 def commit(behavior):
     """Commit the next version of the service, and return its name."""
     (project.service / "behavior").write_text(behavior)
     return project.commit(behavior, "version")
+
+
+def add_own_role():
+    """Call a role before and after Slipway's, as docs/start/project.md says."""
+    note = {"ansible.builtin.shell": f"echo {{{{ slipway_environment }}}} {{{{ moment }}}} >>{OWN_RUNS}", "changed_when": False}
+    tasks = project.folder / "roles/note/tasks/main.yml"
+    tasks.parent.mkdir(parents=True)
+    tasks.write_text(yaml.safe_dump([note]))
+    before, after = ({"hosts": "localhost", "gather_facts": False, "roles": [{"role": "note", "moment": moment}]} for moment in ("before", "after"))
+    for playbook in (project.folder / "site.yml", project.folder / "promote.yml"):
+        playbook.write_text(yaml.safe_dump([before, *yaml.safe_load(playbook.read_text()), after]))
+
+
+def own_runs():
+    return OWN_RUNS.read_text().splitlines()
 
 
 def serving(environment):
@@ -65,8 +82,10 @@ def is_rolled_back(behavior, *causes):
 def test_first_version():
     project.create(HERE / "service")
     shutil.copy(go.program(HERE / "shop", "shop"), project.service / "shop")
+    add_own_role()
     commit("good")
     assert "local is available at" in types("./slipway local deploy")
+    assert own_runs() == ["local before", "local after"]
     project.add_prod()
 
     approved(FIRST)
@@ -77,6 +96,8 @@ def test_first_version():
     types(f"./slipway local-prod ship {FIRST}")
     assert "it still answers" in reported(), "the soak ends with a request"
     assert serving("local-prod") == FIRST
+    assert own_runs().count("local after") == 2, "deploy and ship have run site.yml"
+    assert (own_runs().count("local-prod after"), own_runs()[-2:]) == (2, ["local-prod before", "local-prod after"]), "add-prod and the promotion"
     assert "They are healthy." in types("./slipway local-prod status --strict")
 
 
