@@ -44,12 +44,17 @@ message says how to remove the danger. If you may accept it instead, the message
 
 ```yaml
 slipway_waivers:
-  unheard_alerts: [stage]
+  renamed_without_data: [shop]
 ```
 
 Each key is a kind of danger, and its list names the services, environments or other things for which you accept it.
 There are no wildcards, and no switch for all. `slipway_waivers` is an ordinary variable, so it also holds for a role
 or a module in your own playbook.
+
+Write the keys that are listed per service into its `score.yaml`, under `metadata.slipway.waivers`. They then hold in
+each environment. `slipway_waivers` takes them, too, as `SERVICE/NAME`.
+
+A rollback, a restore and a rebuild only warn of the dangers in a service's files.
 """
 PARTS = {
     GENERAL: "Use these in your own playbooks.",

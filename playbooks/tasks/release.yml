@@ -38,6 +38,7 @@
         release_tools: "{{ slipway.tools }}"
         release_links: "{{ slipway.follows_links }}"
         release_undo: "{{ not rollback | default(false) | bool }}"
+        release_restoring: "{{ rollback | default(false) | bool or not slipway.run.advises }}"
         release_scope: "{{ __slipway_scope }}"
         release_admission: "{{ slipway.admission }}"
         release_mesh: "{{ slipway.mesh.release }}"

@@ -42,10 +42,15 @@ options:
     type: str
     version_added: 0.1.0
   warn:
-    description: Whether to return the warnings about the files. Mistakes fail in any case.
+    description: Whether to return the warnings about the files, and to refuse their dangers. Mistakes fail in any case.
     type: bool
     default: true
     version_added: 0.1.0
+  restoring:
+    description: Whether the run brings back what has run before, as a rollback does. Dangers that no waiver names then only warn.
+    type: bool
+    default: false
+    version_added: 0.2.0
   origins:
     description: For each copy of a C(score.yaml), the source that it was made from. Warnings name that, since people edit it.
     type: dict

@@ -181,6 +181,11 @@ options:
           the ports that are open to them.
         type: dict
         default: {}
+  restoring:
+    description: Whether the run brings back what has run before, as a rollback does. Dangers that no waiver names then only warn.
+    type: bool
+    default: false
+    version_added: 0.2.0
   stand_ins:
     description: Whether to write V(not-yet-provisioned) for a missing binding, gateway, login or storage class, instead of failing. Only for previews.
     type: bool

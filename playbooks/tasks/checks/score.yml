@@ -14,5 +14,6 @@
     reserved: "{{ slipway.reserved }}"
     policy: "{{ lookup('slipway.platform.promotion', 'questions') }}"
     origins: "{{ slipway.origins }}"
+    restoring: "{{ rollback | default(false) | bool }}"
     warn: "{{ slipway.run.advises }}"
   register: __slipway_score

@@ -27,6 +27,7 @@
     project_dir: "{{ slipway_project_dir }}"
     environment: "{{ slipway_environment }}"
     namespace: "{{ slipway_namespace }}"
+    restoring: true # the role decides about dangers
     images: "{{ release_images }}"
     imported: "{{ release_imported }}"
     resources: "{{ slipway_resources | default([]) }}"

@@ -8,6 +8,7 @@
     domain: "{{ slipway_domain }}"
     login_secret: "{{ slipway.login_secret or omit }}"
     released: "{{ release_result.services | default(omit) }}"
+    warn: false
   register: __slipway_score
 
 - name: Read the state of the cluster

@@ -51,11 +51,13 @@ class Waivers:
     def cover(self, danger: Danger, subject: str) -> bool:
         return subject in self.subjects.get(danger.name, ())
 
-    def advice(self, danger: Danger, subject: str) -> str:
-        """Return the line that waives the danger for this subject, too, and say where it belongs."""
-        subjects = sorted({subject, *self.subjects.get(danger.name, ())})
-        line = f"{danger.name}: [{', '.join(map(_as_yaml, subjects))}]"
-        return f"to accept this, write `{line}` in {self.place}"
+    def line(self, danger: Danger, *subjects: str) -> str:
+        """Return the line that waives the danger for these subjects, too."""
+        listed = sorted({*subjects, *self.subjects.get(danger.name, ())})
+        return f"{danger.name}: [{', '.join(map(_as_yaml, listed))}]"
+
+    def advice(self, danger: Danger, *subjects: str) -> str:
+        return f"to accept this, write `{self.line(danger, *subjects)}` in {self.place}"
 
     def problems(self, danger: Danger, subject: str, problem: Problem) -> list[Problem]:
         """Return the problem with the waiver as its last remedy; [] if it is waived."""

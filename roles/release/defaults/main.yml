@@ -22,6 +22,7 @@ release_patches: []
 release_aws_region: ""
 release_dns: []
 release_zones: []
+release_restoring: false
 release_zone_spread: preferred
 release_shared_storage_class: ""
 release_pull_secret_file: ""

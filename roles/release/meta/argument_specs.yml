@@ -144,6 +144,11 @@ argument_specs:
         type: list
         elements: str
         default: []
+      release_restoring:
+        description: Whether the run brings back what has run before, as a rollback does. Dangers that no waiver names then only warn.
+        type: bool
+        default: false
+        version_added: 0.2.0
       release_zone_spread:
         description: >-
           Whether the pods of a service must be spread over zones, or only should be. With V(required), nodes without a zone label get no pods. The playbooks

@@ -11,6 +11,7 @@
     existing:
       kubeconfig: "{{ release_kubeconfig | default(omit, true) }}"
       tree: "{{ [release_tree.path, release_environment] | path_join if release_tree.path | default('') else omit }}"
+    restoring: "{{ release_restoring }}"
     stand_ins: "{{ release_stand_ins }}"
     resources: "{{ release_resources }}"
     bindings: "{{ release_bindings }}"

@@ -13,6 +13,7 @@
     namespace: "{{ release_namespace }}"
     domain: "{{ release_domain }}"
     resources: "{{ release_resources }}"
+    warn: false
   register: __release_described
 
 - name: Write the release as files

@@ -34,6 +34,9 @@ class Problem:
     message: str
     hint: str = ""
     code: Code | None = field(default=None, compare=False)
+    danger: str = field(default="", compare=False)
+    """The name of a warning's danger, if it stops a release. ``waivable``: the names that a waiver must list."""
+    waivable: tuple[str, ...] = field(default=(), compare=False)
 
     def __str__(self) -> str:
         where = f"{self.file}:{self.line}:{self.column}: "

@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import ingress_rules
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.ingress_rules import Rule
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.ingress_rules import Loss, Rule
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below
 
 _SECRETS = "list its variables under `metadata.slipway.secrets` in score.yaml, or take them from a resource"
 SERVER = "for a database or a cache, declare a resource such as {type: postgres} or {type: redis} in score.yaml"
@@ -36,10 +38,14 @@ _GUARD = "if that restricts access, guard the route in another way before you re
 
 @dataclass(frozen=True)
 class Traffic:
-    """``services``: the names of the Services that lead to this service's pods. ``rules``: those of all Ingresses."""
+    """``services``: the names of the Services that lead to this service's pods. ``rules``: those of all Ingresses.
+
+    ``with_pods``: the names of the Services that lead to any workload of the files.
+    """
 
     services: Collection[str]
     rules: Sequence[Rule]
+    with_pods: Collection[str] = ()
 
     def own(self, rules: Sequence[Rule]) -> list[Rule]:
         return [rule for rule in rules if rule.service in self.services]
@@ -53,7 +59,7 @@ def refusal(found: Found, traffic: Traffic) -> Finding:
     if found.kind not in _ROUTES:
         return found.refusal("", _REFUSED, f"{instead_of(found.kind)}. Then {found.omission}")
     hint = f"{_routes(found, traffic)}. Then {found.omission}"
-    if losses := "; ".join([*_losses(found, traffic), *_diversions(found, traffic)]):
+    if losses := "; ".join(loss.text for loss in (*_losses(found, traffic), *_diversions(found, traffic))):
         return found.refusal("", f"{_REFUSED}, and the printed routes do not have {losses}", f"{hint}; {_GUARD}")
     return found.refusal("", _REFUSED, hint)
 
@@ -64,23 +70,49 @@ def instead_of(kind: str) -> str:
 
 def about_omitted(found: Found, traffic: Traffic) -> Iterator[Finding]:
     """An annotation may be an allowlist or a password, and may have been added after the omission."""
-    if found.kind in _ROUTES and (losses := "; ".join(_losses(found, traffic))):
-        yield found.warning(f"is omitted, so no route has {losses}", f"{_GUARD}; then remove it from the files")
+    # A path that leads to other pods may get a route of their service. One that leads to none was blocked.
+    blocking = replace(traffic, rules=[rule for rule in traffic.rules if rule.service not in traffic.with_pods])
+    of_route = [*_losses(found, traffic), *_diversions(found, blocking)] if found.kind in _ROUTES else []
+    if losses := of_route or _of_other_entrance(found, traffic):
+        message = f"is omitted, so no route has {'; '.join(loss.text for loss in losses)}"
+        warning = found.warning(message, f"{_GUARD}; then remove it from the files")
+        yield replace(warning, danger=DROPPED_GUARD.name, waivable=tuple(name for loss in losses for name in loss.names))
 
 
-def _losses(found: Found, traffic: Traffic) -> list[str]:
-    losses = list(dict.fromkeys(ingress_rules.losses(found)))
+def _losses(found: Found, traffic: Traffic) -> list[Loss]:
+    losses = list(dict.fromkeys(ingress_rules.named_losses(found)))
     own = traffic.own(traffic.on_one_host(ingress_rules.rules(found)))
     if ingress_rules.differ_by_host(own):
-        losses.append("other paths or rewrites for each host")
+        losses.append(Loss("other paths or rewrites for each host", ("hosts",)))
     return losses
 
 
-def _diversions(found: Found, traffic: Traffic) -> list[str]:
+def _of_other_entrance(found: Found, traffic: Traffic) -> list[Loss]:
+    """Find a load balancer's restrictions, and custom objects that lead to the service, such as Traefik's routes."""
+    spec = below(found.body, "spec")
+    if found.kind == "Service" and found.name in traffic.services and spec.get("type") == "LoadBalancer":
+        fields = [field for field in ("loadBalancerSourceRanges", "loadBalancerClass") if spec.get(field)]
+        return [*ingress_rules.lost_annotations(found), *(Loss(f"its {field}", (field,)) for field in fields)]
+    group = str(found.body.get("apiVersion")).rpartition("/")[0]
+    is_custom = "." in group and (group.startswith("gateway.") or not group.endswith(".k8s.io"))
+    if is_custom and found.kind not in (*_INSTEAD, *_ROUTES) and _names_one(spec, traffic.services):
+        return [Loss("its rules, which Slipway can't read", (found.title,))]
+    return []
+
+
+def _names_one(value: object, services: Collection[str]) -> bool:
+    if isinstance(value, dict):
+        return _names_one(list(value.values()), services)
+    if isinstance(value, list):
+        return any(_names_one(each, services) for each in value)
+    return isinstance(value, str) and re.split("[.:]", value)[0] in services
+
+
+def _diversions(found: Found, traffic: Traffic) -> list[Loss]:
     own = traffic.own(ingress_rules.rules(found))
     others = [rule for rule in traffic.rules if rule.service not in traffic.services]
     paths = dict.fromkeys(rule.path for rule in ingress_rules.diverting(own, others))
-    return [f"the rule that sends {path} elsewhere" for path in paths]
+    return [Loss(f"the rule that sends {path} elsewhere", (path,)) for path in paths]
 
 
 def _routes(found: Found, traffic: Traffic) -> str:

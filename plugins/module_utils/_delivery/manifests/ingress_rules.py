@@ -41,6 +41,14 @@ class Rule:
         return bool(_PREFIX.fullmatch(self.path))
 
 
+@dataclass(frozen=True)
+class Loss:
+    """``names``: those by which a waiver accepts it."""
+
+    text: str
+    names: tuple[str, ...]
+
+
 def rules(found: Found) -> list[Rule]:
     return list(_of_ingress(found) if found.kind == "Ingress" else _of_http_route(found))
 
@@ -51,20 +59,28 @@ def all_rules(objects: Sequence[Found]) -> list[Rule]:
 
 
 def losses(found: Found) -> Iterator[str]:
-    """Name each setting that routes would not keep, and that is not known to let everybody in."""
+    """Describe each setting that routes would not keep, and that is not known to let everybody in."""
+    return (loss.text for loss in named_losses(found))
+
+
+def named_losses(found: Found) -> Iterator[Loss]:
     own_rules = rules(found)
     replaced = _OF_A_REWRITE if all(rule.rewrite for rule in own_rules) else ()
-    if annotations := [key for key in sorted(found.annotations) if key not in replaced and not _HARMLESS.fullmatch(key)]:
-        yield f"the annotations {', '.join(annotations)}"
+    yield from lost_annotations(found, replaced)
     filters = [each for rule in items(found.body, "spec", "rules") for each in items(rule, "filters")]
     if types := sorted({str(each.get("type")) for each in filters if not _new_prefix(each)}):
-        yield f"the filters {', '.join(types)}"
+        yield Loss(f"the filters {', '.join(types)}", tuple(types))
     chosen = below(found.body, "spec").get("ingressClassName") or found.annotations.get("kubernetes.io/ingress.class")
     if str(chosen or "") not in _OPEN_CLASSES:
-        yield f"the class {chosen}, which may be private"
+        yield Loss(f"the class {chosen}, which may be private", (f"class/{chosen}",))
     for rule in own_rules:
         if rule.condition or not rule.has_plain_path:
-            yield f"{rule.condition or 'an expression'} for {rule.path}"
+            yield Loss(f"{rule.condition or 'an expression'} for {rule.path}", (rule.path,))
+
+
+def lost_annotations(found: Found, replaced: Sequence[str] = ()) -> Iterator[Loss]:
+    if keys := [key for key in sorted(found.annotations) if key not in replaced and not _HARMLESS.fullmatch(key)]:
+        yield Loss(f"the annotations {', '.join(keys)}", tuple(keys))
 
 
 def on_all_hosts(given: Sequence[Rule]) -> list[Rule]:

@@ -28,6 +28,9 @@ class Finding:
     hint: str
     line: int = 1
     refuses: bool = True
+    danger: str = ""
+    """The name of a warning's danger, if it stops a release. ``waivable``: the names that a waiver must list."""
+    waivable: tuple[str, ...] = ()
 
 
 class Refused(InvalidInput):

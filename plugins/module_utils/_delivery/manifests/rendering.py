@@ -26,13 +26,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 )
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import files, kustomization, objects
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import files, kustomization, objects, values_schema
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import UNCHECKED_VALUES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree, steps_up
 
 KUBERNETES = "1.33.0"
 """The version that a chart sees. It is the same everywhere, so that each environment gets the verified objects."""
+_WITHOUT_SCHEMA = "--skip-schema-validation"
 _ZONES = ("Etc/GMT+12", "Etc/GMT-14")
 """These never have the same date, so two renderings differ if a chart writes it."""
 _TEMPLATE = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
@@ -93,17 +95,30 @@ def _helm(
 ) -> Rendering:
     chart = source.paths[0]
     arguments = ["template", release, f"./{chart}", f"--namespace={namespace}", f"--kube-version={KUBERNETES}"]
-    # A schema may refer to others by their address, which Helm would fetch.
-    arguments += ["--is-upgrade", "--include-crds", "--skip-tests", "--skip-schema-validation"]
+    arguments += ["--is-upgrade", "--include-crds", "--skip-tests"]
     # The option takes a list in CSV, where a comma in a name would begin another path.
     arguments += ['--values="./{}"'.format(path.replace('"', '""')) for path in source.values]
     calls = list(_calls(contents))
-    first = _run("helm", arguments, contents, chart, _ZONES[0])
+    first, of_schema = _validated(arguments, contents, chart)
     if any(name == "now" for _, name in calls):
         sleep(1)
-    second = _run("helm", arguments, contents, chart, _ZONES[1])
+    second = _run("helm", [*arguments, _WITHOUT_SCHEMA], contents, chart, _ZONES[1])
     warnings = tuple(Finding(path, "", _FUNCTIONS[name], "set a value instead", refuses=False) for path, name in calls)
-    return Rendering(_of_templates(first, chart), _of_templates(second, chart), warnings)
+    return Rendering(_of_templates(first, chart), _of_templates(second, chart), (*warnings, *of_schema))
+
+
+def _validated(arguments: Sequence[str], contents: Mapping[str, bytes], chart: str) -> tuple[str, list[Finding]]:
+    """Render a chart. Values that its schema refuses are a danger and no error, so that a stored spec still renders."""
+    findings = list(values_schema.unusable(contents))
+    if not findings:
+        try:
+            return _run("helm", arguments, contents, chart, _ZONES[0]), []
+        except Refused as error:
+            findings = list(error.findings)
+    output = _run("helm", [*arguments, _WITHOUT_SCHEMA], contents, chart, _ZONES[0])  # raises any other error again
+    name = posixpath.basename(posixpath.normpath(chart))
+    unchecked = (replace(each, hint=each.hint or "correct the values", refuses=False) for each in findings)
+    return output, [replace(each, danger=UNCHECKED_VALUES.name, waivable=(name,)) for each in unchecked]
 
 
 def _calls(contents: Mapping[str, bytes]) -> Iterator[tuple[str, str]]:

@@ -43,7 +43,8 @@ def select(rendering: Rendering, setting: Setting, files: Mapping[str, bytes], v
     again = [_in_todays_version(each) for each in rendering.again]
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
     services = {setting.service} | {each.name for each in found if _leads_to(each, kept)}
-    traffic = advice.Traffic(services, ingress_rules.all_rules(found))
+    with_pods = {each.name for each in found if each.kind == "Service" and any(pods.belongs(each, other) for other in found if pods.template(other))}
+    traffic = advice.Traffic(services, ingress_rules.all_rules(found), with_pods)
     findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
     findings += _of_omitted([each for each in found if each not in kept], wanted, setting, files, traffic)
     sound = []

@@ -99,7 +99,8 @@ def _placed(workload: Workload, findings: Sequence[Finding]) -> list[Problem]:
     for each in findings:
         message, hint = printable(each.message), printable(each.hint)
         if each.file:
-            in_files.append(Problem(printable(each.file), each.line, 1, printable(each.subject), message, hint))
+            problem = Problem(printable(each.file), each.line, 1, printable(each.subject), message, hint)
+            in_files.append(replace(problem, danger=each.danger, waivable=each.waivable))
         else:
             in_score.append(((*setting.PATH, *filter(None, [each.subject])), Fault(message, hint)))
     return [*acceptance.placed(workload, in_score), *in_files]

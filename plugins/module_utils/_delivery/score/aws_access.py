@@ -13,7 +13,7 @@ from dataclasses import asdict
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import outside, own_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers, outside, own_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Container, Resource
 
@@ -71,7 +71,8 @@ def warnings(context: Context) -> Iterator[str]:
     names = [_name(context, resource) for resource in workload.of_type("secret")]
     for name in sorted(set(context.service.aws.secrets).difference(names)):
         hint = did_you_mean(name, names) or "list it under metadata.slipway.secrets"
-        yield f"{where}: aws_secrets.{printable(name)} has no effect, since {workload.file} lacks that secret; {hint}"
+        text = f"{where}: aws_secrets.{printable(name)} has no effect, since {workload.file} lacks that secret; {hint}"
+        yield dangers.if_misspelt(text, f"{context.name}/aws_secrets", name, set(names) - set(context.service.aws.secrets))
     if context.service.aws.role and any(_has_keys(context, container) for container in workload.containers):
         yield f"{where}: AWS's SDKs prefer {_KEYS} to aws_role; remove that variable"
 

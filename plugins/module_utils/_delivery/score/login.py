@@ -14,7 +14,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, outside
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, dangers, outside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Login
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN, LOGIN_PORT
@@ -39,10 +39,11 @@ def warnings(context: Context) -> list[str]:
     login = guard(context)
     if login is None or login.extended:
         return []
-    return [
+    text = (
         f"service {context.name}: its login proxy is not from this version of Slipway, so it ignores required_claims and lacks the rules for mail addresses "
         "and many groups; run the ingress role (`site.yml --tags ingress`), and release again"
-    ]
+    )
+    return [dangers.Dangerous(text)]
 
 
 def config_maps(context: Context) -> list[Manifest]:

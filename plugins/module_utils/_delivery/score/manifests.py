@@ -13,6 +13,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     claims,
     configuration,
+    dangers,
+    declaration,
     enforced,
     inputs,
     login,
@@ -21,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
     render,
     rollout,
     routing,
+    service_info,
     stand_ins,
     validate,
 )
@@ -51,6 +54,7 @@ class Request:
     existing: Mapping[str, Any] | None = None
     mesh: Mapping[str, Any] | None = None
     patches: Sequence[Mapping[str, Any]] | None = None
+    restoring: bool = False
 
 
 @dataclass(frozen=True)
@@ -100,10 +104,14 @@ def render_request(request: Request) -> Rendered:
     definitions, meshed = render.render_all(found, settings, request.namespace_objects), mesh.Mesh.of(request.mesh)
     definitions = mesh.enclose(definitions, request.namespace, meshed) if meshed else definitions
     warnings += [*patches.warnings(settings.patches, definitions), *idle_patches]
-    warnings += mesh.warnings((request.existing or {}).get("tree"), meshed)
+    of_mesh = mesh.warnings((request.existing or {}).get("tree"), meshed)
+    warnings += [dangers.of_inventory(text, declaration.MESH_AT_ONCE, request.environment) for text in of_mesh]
     strategies = [each for each in map(rollout.strategy, found) if each]
     warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
     warnings += [text for context in found for text in rollout.warnings(context)]
+    # score_info shows the other warnings about the files. The role release also runs without it.
+    of_files = [each for each in service_info.all_warnings(found, provided) if isinstance(each, dangers.Dangerous)]
+    warnings += [] if request.restoring else [each for each in of_files if each not in warnings]
     return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))
 
 

@@ -18,7 +18,7 @@ _LACKS = "a service with its own manifests can't have this"
 OF_CONTAINER = ("image", "variables", "files", "resources")
 _ALLOWED = (
     *(setting.KEY, "build", "migrate", "objectives", "rollout", "smoke", "removed", "verify", "egress", "secrets"),
-    *("envFile", "writable", "readOnlyRootFilesystem", "questions", "settleSeconds", "user"),
+    *("envFile", "writable", "readOnlyRootFilesystem", "questions", "settleSeconds", "user", "waivers"),
 )
 _INSTEAD = {
     "processes": "write a further Deployment in the manifests",

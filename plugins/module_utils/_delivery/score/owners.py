@@ -16,7 +16,7 @@ from urllib.parse import unquote
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import Fault
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import acceptance, own_secrets, sharing
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import acceptance, dangers, declaration, own_secrets, sharing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Redirect, Route
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN
 
@@ -104,7 +104,8 @@ def settle_hosts(found: Sequence[Context]) -> list[Context]:
         else:
             message = f"{where} gets requests and cookies for {owner.host}, the host of {name}"
             told = guest.problems(Fault(message, f"choose another host; to share this one, {_SHARE}"))
-            warnings.setdefault(guest.context.name, []).extend(map(str, told))
+            shared = (dangers.of_inventory(str(each), declaration.SHARED_HOST, guest.context.name) for each in told)
+            warnings.setdefault(guest.context.name, []).extend(shared)
     if problems:
         raise refuse(problems)
     return [replace(each, warnings=(*each.warnings, *dict.fromkeys(warnings.get(each.name, ())))) for each in found]

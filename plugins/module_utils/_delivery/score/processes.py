@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import disruption, schedule
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, deployment, network, pod, quantity, scaling
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, dangers, deployment, network, pod, quantity, scaling
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Container, Process
@@ -140,7 +140,8 @@ def warnings(context: Context) -> Iterator[str]:
         known = [one.name for one in context.workload.processes if one.key == key]
         for name in sorted(set(listed).difference(known)):
             hint = did_you_mean(name, known) or "remove it"
-            yield f"slipway_services ({context.name}): {key}.{name} has no effect, because {context.workload.file} does not have it; {hint}"
+            text = f"slipway_services ({context.name}): {key}.{name} has no effect, because {context.workload.file} does not have it; {hint}"
+            yield dangers.if_misspelt(text, f"{context.name}/{key}", name, set(known) - set(listed))
 
 
 def next_runs(services: Mapping[str, Mapping[str, Any]], now: datetime) -> Iterator[str]:

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers, declaration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.sharing import Released
 
@@ -42,7 +43,8 @@ def _settled(context: Context, origins: dict[str, str], listed: set[str]) -> Con
             f"call the service {old} for one run, and then rename it with that line"
         )
     elif old and name not in origins and old not in origins and (gone := origins.keys() - listed):
-        warning = f"service {name} has `renamed_from: {old}`, but the last release has no such service, so it may start without data; {did_you_mean(old, gone)}"
+        cause = f"service {name} has `renamed_from: {old}`, but the last release has no such service, so it may start without data"
+        warning = dangers.of_inventory(f"{cause}; {did_you_mean(old, gone)}", declaration.RENAMED_WITHOUT_DATA, name)
     if origin == name and not warning:
         return context
     return replace(context, earlier_name=origin, warnings=(*context.warnings, *filter(None, [warning])))

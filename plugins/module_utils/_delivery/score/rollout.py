@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import covers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import enforced
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers, declaration, enforced
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Redirect
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature
 
@@ -64,9 +64,11 @@ def warnings(context: Context) -> Iterator[str]:
     where = f"{context.workload.file}: metadata.slipway"
     wanted = {**context.workload.rollout, **context.service.rollout}
     if wanted.get("strategy", ROLLING) != ROLLING and not wanted.get("queries"):
-        yield f"{where}.rollout: {_UNJUDGED}, so failed calls stop no rollout; add queries on the service's own"
+        text = f"{where}.rollout: {_UNJUDGED}, so failed calls stop no rollout; add queries on the service's own"
+        yield dangers.of_files(text, declaration.UNJUDGED_CALLS, context.name, context.workload, ["rollout"])
     if "availability" in context.workload.objectives:
-        yield f"{where}.objectives.availability: {_UNJUDGED}, so failed calls raise no alert; add a rule of your own"
+        text = f"{where}.objectives.availability: {_UNJUDGED}, so failed calls raise no alert; add a rule of your own"
+        yield dangers.of_files(text, declaration.UNJUDGED_CALLS, context.name, context.workload, ["objectives"])
 
 
 def _budget(objectives: Mapping[str, Any]) -> dict[str, float]:

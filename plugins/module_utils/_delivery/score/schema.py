@@ -14,6 +14,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import LABEL_TEXT, Schema, mapping, named, text, whole
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import WHOLE_DAYS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import setting as manifests_key
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.declaration import IN_SCORE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Topic
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.secrets import NAME as SECRET_NAME
 
@@ -309,6 +310,7 @@ SLIPWAY = mapping(
         },
         "login": {"type": "array", "items": text("a group of the company's login", minLength=1), "x-expected": "a list of groups, for example [shop-team]"},
         "questions": {"type": "array", "items": _QUESTION, "x-expected": "a list of questions; remove the key with the last"},
+        "waivers": mapping({danger.name: {"type": "array", "items": text("a name from the refusal", minLength=1)} for danger in IN_SCORE}),
         "drainSeconds": whole(0, 600),
         "settleSeconds": whole(1, 240),
         "user": whole(1, 2_147_483_647),

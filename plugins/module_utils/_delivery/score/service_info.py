@@ -10,15 +10,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import refuse
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     acceptance,
     adoption,
     aws_access,
+    dangers,
+    declaration,
     enforced,
     inputs,
     migration,
@@ -102,7 +105,7 @@ def gather(
         [_build(context) for context in found if context.workload.build is not None],
         resources,
         hosts,
-        _all_warnings(found, environment.provided),
+        all_warnings(found, environment.provided),
         _images(found),
         routing.limits(found),
         domain,
@@ -205,17 +208,24 @@ def _delivery(output: str, wanted: Mapping[str, str]) -> dict[str, str]:
     return {**wanted, "resource": f"{wanted['resource']}.{output}", "secret": copy}
 
 
-def _all_warnings(found: Sequence[Context], provided: Sequence[Provided]) -> list[str]:
+def all_warnings(found: Sequence[Context], provided: Sequence[Provided]) -> list[str]:
     warnings = [text for context in found for text in (*_about_files(context), *context.warnings, *acceptance.warnings(context), *_warnings(context))]
     warnings += [text for context in found for text in (*processes.warnings(context), *_about_extensions(context), *_unused_hosts(context))]
-    warnings += [text for context in found for text in (*migration.warnings(context), *aws_access.warnings(context))]
+    warnings += [text for context in found for text in (*migration.warnings(context), *aws_access.warnings(context), *rollout.warnings(context))]
     return [*warnings, *_unused_items(provided, found)]
 
 
 def _about_files(context: Context) -> list[str]:
     """Return the warnings about the files of a service. Settings of a rollout do have an effect if the inventory chooses the strategy."""
     chosen = "strategy" in context.service.rollout
-    return [str(each) for each in context.workload.warnings if not (chosen and each.path == "metadata.slipway.rollout")]
+    return [_with_danger(context, each) for each in context.workload.warnings if not (chosen and each.path == "metadata.slipway.rollout")]
+
+
+def _with_danger(context: Context, warning: Problem) -> str:
+    danger = next((each for each in declaration.IN_SCORE if each.name == warning.danger), None)
+    if danger is None or (danger is DROPPED_GUARD and not context.routes):
+        return str(warning)
+    return dangers.of_files(str(warning), danger, context.name, context.workload, warning.waivable)
 
 
 def _about_extensions(context: Context) -> Iterator[str]:
@@ -231,17 +241,20 @@ def _unused_hosts(context: Context) -> Iterator[str]:
         yield f"{where}: host has no effect, because {file} has no resource of type `dns`; add one with a `route`, or remove it"
     for name in sorted(set(context.service.hosts).difference(context.hosts), key=str):
         hint = did_you_mean(str(name), context.hosts) or "remove it"
-        yield f"{where}: hosts.{printable(str(name))} has no effect, because {file} has no resource of type `dns` with this name; {hint}"
+        text = f"{where}: hosts.{printable(str(name))} has no effect, because {file} has no resource of type `dns` with this name; {hint}"
+        yield dangers.if_misspelt(text, f"{context.name}/hosts", str(name), set(context.hosts) - set(context.service.hosts))
 
 
 def _unused_items(items: Sequence[Provided], found: Sequence[Context]) -> Iterator[str]:
     """Name the items of ``slipway_resources`` that no service gets. After a typing error, it would get an empty database of the platform instead."""
     used = [item for context in found for item in context.provided.values()]
     types = {resource.type for context in found for resource in context.workload.resources.values()}
+    of_the_platform = {each.type for context in found for each in context.workload.resources.values() if each.name not in context.provided}
     for index, item in enumerate(items):
         if item not in used:
             hint = "compare its `class` and `id` with those in score.yaml" if item.type in types else did_you_mean(item.type, types) or "remove it"
-            yield f"slipway_resources[{index}] (type {printable(item.type)}) has no effect, because no service gets it; {hint}"
+            text = f"slipway_resources[{index}] (type {printable(item.type)}) has no effect, because no service gets it; {hint}"
+            yield dangers.if_misspelt(text, "slipway_resources", item.type, of_the_platform)
 
 
 def _warnings(context: Context) -> Iterator[str]:

@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import processes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers, processes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import score_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import Rendered, Request, render_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import Info, gather
@@ -27,7 +27,7 @@ def score_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> 
     info = gather(params["services"], *place, *inventory, **rules, gateway_provider=provider)
     for line in processes.next_runs(info.services, utc_now()) if check_mode else ():
         progress(line)
-    warnings = info.warnings if params["warn"] else []
+    warnings = dangers.settle(info.warnings, params.get("restoring", False)) if params["warn"] else []
     for copy, source in params.get("origins", {}).items():
         original = str(score_file(source, project))
         warnings = [warning.replace(copy, original) for warning in warnings]
@@ -45,4 +45,6 @@ def _domain_of_router(path: Path) -> str:
 
 
 def score_render(params: dict[str, Any], check_mode: bool, progress: Progress) -> Rendered:
-    return render_request(Request(**params))
+    request = Request(**params)
+    rendered = render_request(request)
+    return replace(rendered, warnings=dangers.settle(rendered.warnings, request.restoring))

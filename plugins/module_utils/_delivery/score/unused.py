@@ -1,10 +1,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find what a valid score.yaml says, but what has no effect, or not the one that its author expects. These are warnings."""
+"""Find what a valid score.yaml says, but what has no effect, or not the one that its author expects. These are warnings.
+
+Those that can give a wrong result or lose data are doubtful, and stop a release.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.do
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual.items import CLASS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file, reading
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.declaration import DOUBTFUL_LINE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.provided import DEFAULT_CLASS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import AUTOSCALER, TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import BUILT_IMAGE
@@ -30,7 +35,7 @@ _WRITERS = ("nginx", "httpd", "wordpress")
 def check(document: Document, folder: Path) -> Iterator[Problem]:
     """Find all such places. Resources that the inventory provides must be hidden (``provided.hidden``)."""
     yield from _metadata(document)
-    yield from env_file.read(document.data, folder).warnings
+    yield from map(doubtful, env_file.read(document.data, folder).warnings)
     yield from _extensions(document, document.data["metadata"].get("slipway", {}))
     for name, value in document.data["containers"].items():
         yield from _container(document, ("containers", name), value)
@@ -40,6 +45,11 @@ def check(document: Document, folder: Path) -> Iterator[Problem]:
         yield from _resource(document, ("resources", name), value)
     scalers = [name for name, value in resources.items() if value["type"] == AUTOSCALER]
     yield from (document.at_key(("resources", name), f"{IGNORED}, because `{scalers[0]}` already scales the service", "keep one") for name in scalers[1:])
+
+
+def doubtful(warning: Problem) -> Problem:
+    name = warning.path or f"{Path(warning.file).name}:{warning.line}"
+    return replace(warning, danger=DOUBTFUL_LINE.name, waivable=(name,))
 
 
 def named_by_placeholder(document: Document, path: KeyPath) -> bool:
@@ -54,7 +64,8 @@ def _metadata(document: Document) -> Iterator[Problem]:
         if "." in key or "/" in key:
             hint = "write it below `slipway`" if key.startswith("slipway") else "write it below `annotations`"
         if hint and not named_by_placeholder(document, ("metadata", key)):
-            yield document.at_key(("metadata", key), IGNORED, hint)
+            ignored = document.at_key(("metadata", key), IGNORED, hint)
+            yield doubtful(ignored) if key.startswith("slipway") else ignored
 
 
 def _extensions(document: Document, ours: Mapping[str, Any]) -> Iterator[Problem]:
@@ -69,7 +80,7 @@ def _extensions(document: Document, ours: Mapping[str, Any]) -> Iterator[Problem
         yield from _probe(document, (*path, "livenessProbe"), value.get("livenessProbe", {}))
         if " " in value.get("command", [""])[0]:  # no release tries a job, so it would first fail at its time
             hint = "write each word as an item of the list, or begin the list with `sh, -c`"
-            yield document.at_value((*path, "command", 0), "is the name of the program, but has a space", hint)
+            yield doubtful(document.at_value((*path, "command", 0), "is the name of the program, but has a space", hint))
     yield from _probe(document, (*_OURS, "startupProbe"), ours.get("startupProbe", {}))
 
 
@@ -109,11 +120,13 @@ def _resource(document: Document, path: KeyPath, value: Mapping[str, Any]) -> It
         yield document.at_key((*path, "params"), f"{IGNORED}, because the inventory provides this resource as it is")
     if value["type"] == "secret" and value.get("class", DEFAULT_CLASS) != DEFAULT_CLASS:
         if value["class"] != CLASS and "id" not in value:
-            yield document.at_key((*path, "class"), f"{IGNORED}: the value is generated", f"write `class: {CLASS}` for a value that you set")
+            hint = f"write `class: {CLASS}` for a value that you set"
+            yield doubtful(document.at_key((*path, "class"), f"{IGNORED}: the value is generated", hint))
     elif kind and kind.server_classes:
         if value.get("class", DEFAULT_CLASS) not in (DEFAULT_CLASS, *kind.server_classes):
             hint = f"write `class: {kind.server_classes[0]}` for one that keeps its data; only an item of slipway_resources can give it another"
-            yield document.at_key((*path, "class"), f"{IGNORED}: the platform's {kind.name} has no class `{value['class']}`", hint)
+            cause = f"{IGNORED}: the platform's {kind.name} has no class `{value['class']}`"
+            yield doubtful(document.at_key((*path, "class"), cause, hint))
     elif kind and not kind.classes and value.get("class", DEFAULT_CLASS) != DEFAULT_CLASS and not (kind.binding and "id" in value):
         yield document.at_key(
             (*path, "class"), f"{IGNORED}: the platform has a single kind of {kind.name}", "only an item of slipway_resources can give it one"

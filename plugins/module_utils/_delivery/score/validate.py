@@ -54,8 +54,9 @@ def check_text(text: str, file: str, folder: Path, items: Sequence[Provided] = (
     if not problems:
         strays = [each for each in misplaced(document.data, WORKLOAD) if not unused.named_by_placeholder(document, each.path)]
         problems = [document.at_key(each.path, f"{_ASTRAY}, so the routes would be open to all", each.advice) for each in strays if _guards(document, each)]
-        found = [*(document.at_key(each.path, _ASTRAY, each.advice) for each in strays), *unused.check(provided.hidden(document, items), folder)]
-        document = replace(document, warnings=sorted({*document.warnings, *found}))
+        doubts = [*document.warnings, *(document.at_key(each.path, _ASTRAY, each.advice) for each in strays)]
+        found = [*map(unused.doubtful, doubts), *unused.check(provided.hidden(document, items), folder)]
+        document = replace(document, warnings=sorted(set(found)))
     return document, sorted(set(_with_units(document, problems)))
 
 
@@ -177,7 +178,8 @@ def _workload(document: Document, folder: Path) -> Workload:
     own = {path: place.raw for path, place in document.places.items() if path[:1] == ("metadata",) and path[1:2] != ("slipway",) and place.raw}
     workload = reading.workload(document.with_values(own).data, document.file, folder)
     files = [flags.load(folder / each.params["file"])[0] for each in workload.of_type("flags") if "file" in each.params]
-    return replace(workload, warnings=tuple(warning for each in (document, *files) if each for warning in each.warnings))
+    of_flags = [unused.doubtful(warning) for each in files if each for warning in each.warnings]
+    return replace(workload, warnings=(*document.warnings, *of_flags))
 
 
 def _read(source: Source, items: Sequence[Provided]) -> tuple[Document | None, list[Problem]]:

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
     selection,
     setting,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
@@ -246,13 +247,24 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
         else:
             draft.ask(each.file, each.title, f"is omitted: {about[0].message}")
     _drop_idle_files(draft, found, key)
-    for finding in _findings(draft):
+    findings = _findings(draft)
+    _offer_waiver(draft, [name for each in findings if each.danger == DROPPED_GUARD.name for name in each.waivable])
+    for finding in findings:
         if finding.refuses or (finding.file and finding.subject.partition("/")[0] not in ingress_rules.KINDS):
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
             draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, finding.hint)
             draft.awaits_changes |= finding.refuses
     if not key["omit"]:
         del key["omit"]
+
+
+def _offer_waiver(draft: Draft, guards: Sequence[str]) -> None:
+    """The answer that anyone may reach the service must also waive the guards that its routes lack."""
+    waiver = lines((*SLIPWAY, "waivers", DROPPED_GUARD.name), sorted(set(guards)))
+    for place, asked in enumerate(draft.questions):
+        if guards and asked.text == exposure.question(draft):
+            answers = [replace(each, lines={**each.lines, **waiver}) if each.text.startswith("Yes") else each for each in asked.answers]
+            draft.questions[place] = replace(asked, answers=tuple(answers))
 
 
 def _drop_idle_files(draft: Draft, found: Rendered, key: Data) -> None:

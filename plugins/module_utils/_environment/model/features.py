@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import declaration as promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import declaration as scan
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import declaration as services
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates import declaration as certificates
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
@@ -48,5 +49,6 @@ FEATURES = (
     existing.FEATURE,
     postgres.FEATURE,
     answers.FEATURE,
+    services.FEATURE,
 )
 DANGERS = {danger.name: danger for feature in FEATURES for danger in feature.dangers}

@@ -1,0 +1,16 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The dangers in a team's own manifests, which score.yaml may waive."""
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
+
+DROPPED_GUARD = Danger(
+    "dropped_guard",
+    "annotations, filters, paths and objects, per service",
+    "An omitted Ingress or similar object may have restricted access by it. The service's routes let everybody in.",
+)
+UNCHECKED_VALUES = Danger(
+    "unchecked_values",
+    "charts, per service",
+    "The values violate the chart's `values.schema.json`, or that refers to another file. A misspelt value has no effect.",
+)
