@@ -5,13 +5,18 @@
 from __future__ import annotations
 
 import itertools
+import json
+from pathlib import Path
 from typing import Any
 
 import pytest
+from support import kube_api, prod
+from support.playbooks import HERE, ansible_playbook
 from support.pod_security import violations
 from support.roles import variable
 
 ROLE = "arn:aws:iam::123456789012:role/slipway-prod-external-secrets"
+POD = "/api/v1/namespaces/external-secrets/pods/first"
 INPUTS: dict[str, Any] = {
     "secrets_provider": "aws",
     "secrets_prefix": "slipway/prod",
@@ -149,3 +154,30 @@ def test_a_secret_of_others_is_delivered_and_never_created() -> None:
     assert spec["data"] == [{"secretKey": "value", "remoteRef": {"key": "pay/keys", "property": "no"}}]
     assert spec["target"]["template"]["metadata"]["annotations"] == {"slipway.platform/secret-version": "7"}
     assert render("__secrets_in_aws", secrets_wanted=wanted) == []
+
+
+def test_the_first_run_pins_the_operator_and_the_second_changes_nothing(tmp_path: Path) -> None:
+    pulled = "ghcr.io/external-secrets/external-secrets@sha256:" + "1" * 64
+
+    def start_a_pod(api: kube_api.KubeApi, path: str, live: dict[str, Any]) -> None:
+        prod.ready(api, path, live)
+        if live["kind"] == "Deployment" and POD not in api.objects:
+            template = live["spec"]["template"]
+            metadata = template["metadata"] | {"name": "first", "namespace": "external-secrets"}
+            status = {"containerStatuses": [{"name": "external-secrets", "imageID": pulled}]}
+            api.objects[POD] = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": template["spec"]}
+            api.objects[POD]["status"] = status
+
+    definition = kube_api.definition("external-secrets.io", "SecretStore", "secretstores", namespaced=True)
+    (tmp_path / "external-secrets.io_secretstores.yaml").write_text(json.dumps(definition))
+    task = {"ansible.builtin.include_role": {"name": "slipway.platform.secrets", "tasks_from": "aws/operator.yml"}}
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]))
+    with kube_api.running() as api:
+        api.put("/api/v1/namespaces/hello", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "hello"}})
+        api.on_write = start_a_pod
+        given = {"secrets_kubeconfig": str(api.kubeconfig(tmp_path)), "secrets_operator_crd_dir": str(tmp_path)}
+        first, second = (ansible_playbook(*HERE, tmp_path / "play.yml", extra=INPUTS | given) for _ in range(2))
+        assert (first.returncode, "changed=0" in second.stdout) == (0, True), first.stdout + second.stdout
+        deployment = api.objects["/apis/apps/v1/namespaces/external-secrets/deployments/external-secrets"]
+    [container] = deployment["spec"]["template"]["spec"]["containers"]
+    assert container["image"].partition("@")[2] == pulled.partition("@")[2]
