@@ -66,7 +66,6 @@ CASES = (
     Case("one image, other registry", cross=True),
     Case("one image, asked for signatures it does not have", attached="carry"),
     Case("signed image, cold", signed=True, attached="carry"),
-    Case("signed image, nothing to do", there="everything", signed=True, attached="carry"),
     Case("signed image, nothing to do, signatures looked at", there="everything", signed=True, attached="require"),
     Case("signed image, other registry", signed=True, attached="carry", cross=True),
     Case("20 images, cold", count=20),

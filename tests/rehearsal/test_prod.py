@@ -162,6 +162,7 @@ NOT_WANTED = {
         "slipway.platform.eks : Ensure the pool of nodes with tags",
     ],
     "nodes are Auto Mode's": [
+        "slipway.platform.eks : Check that node groups do not replace Auto Mode by accident",
         "slipway.platform.eks : Check the node groups",
         "slipway.platform.eks : Ensure the node groups",
         "slipway.platform.eks : Upgrade the node groups to the cluster's version",
@@ -186,6 +187,7 @@ NOT_WANTED = {
 # A run that finds everything asks nothing twice, but for these: each is what several modules begin with.
 AGAIN = {
     "sts GetCallerIdentity": 9,
+    "cloudwatch GetOTelEnrichment": 2,  # the first check, and the alarms
     "ecr DescribeRepositories": 2,
     "ecr GetAuthorizationToken": 9,  # one for each module that pushes, also the pins of builds
     "eks DescribeCluster": 6,  # the cluster's module, its kubeconfig's, those of add-ons, and each association of pods
