@@ -139,7 +139,7 @@ class _Handler(BaseHTTPRequestHandler):
             self._error(503, "UNAVAILABLE", f"The registry behind the simulated ECR: {error}")
 
     def _tags(self, name: str) -> None:
-        """ECR takes ``last`` for a token of its own: github.com/lajstrom/lajstrom, docs/registries/ecr.md."""
+        """ECR takes ``last`` for a token of its own: see the notes on ECR in github.com/lajstrom/lajstrom."""
         if "last" in parse_qs(urlsplit(self.path).query):
             self._error(405, "UNSUPPORTED", "Invalid next token provided")
             return
