@@ -20,7 +20,6 @@ ingress_provider: aws
 # slipway:environment. Resources of one environment in the shared cluster have the environment as a suffix, such as the namespace postgres-dev.
 aws_cluster_environment: nonprod
 eks_name: "slipway-{{ aws_cluster_environment }}"
-eks_version: "1.36"
 eks_cidr: 10.20.0.0/16
 eks_zones: [eu-central-1a, eu-central-1b, eu-central-1c]
 # Subnets without outgoing access, for the database of each environment. Pods only reach the database of their own environment. Add new names at the end.
@@ -36,9 +35,6 @@ eks_access:
   # - {principal_arn: "arn:aws:iam::{{ aws_account_id }}:role/slipway-deliver-stage", role: admin}
   - {principal_arn: "arn:aws:iam::{{ aws_account_id }}:role/slipway-developers", role: developer, namespaces: [hello-dev]} # stage may hold a clone of prod
 eks_log_retention_days: 30
-# Installed add-ons keep their versions until eks_version needs others, or a commit sets these to true.
-eks_addon_upgrades: false
-observability_addon_upgrades: false
 
 # The registry is shared by the account: stage gets the images that dev built, and production copies them from here.
 aws_registry_environment: nonprod
@@ -60,10 +56,6 @@ slipway_backups:
 observability_profile: minimal
 observability_logs_retention: 7d
 observability_receivers: [] # fill in: who gets the alarms, such as [{name: team, type: email, to: team@example.org}]
-
-# The cluster admits only released images in the namespace of the services (docs/deliver/supply-chain.md).
-slipway_admission:
-  enabled: true
 
 # sleep.yml may stop the services and databases (docs/operate/costs.md). With hours, the pipeline's schedule does that each night.
 slipway_sleep:

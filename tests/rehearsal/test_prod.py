@@ -27,6 +27,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from support import advisories
 from support.tree import CHECKOUT, load_yaml
 
+from simulator.eks.versions import VERSIONS
 from simulator.record import Call, writes
 from simulator.rehearsal import account, backups, process
 from simulator.rehearsal.report import Asked, Ran
@@ -39,9 +40,9 @@ OUTSIDE = "203.0.113.7"  # of this machine, which is not in the VPC
 STANDBY = "eu-west-1"
 POD, JOB = ("", "v1", "Pod"), ("batch", "v1", "Job")
 MOVED = ("--extra-vars", json.dumps({"aws_region": STANDBY, "eks_zones": [STANDBY + letter for letter in "abc"]}))
-SHIPPED = load_yaml(CHECKOUT / "inventories/prod/group_vars/all.yml")["eks_version"]
-# The shipped version is the simulator's newest, so the cluster begins one below.
-EARLIER = {"eks_version": f"1.{int(SHIPPED.partition('.')[2]) - 1}"}
+NEWEST = next(iter(VERSIONS))
+# The cluster begins one version below, so that it can be upgraded.
+EARLIER = {"eks_version": f"1.{int(NEWEST.partition('.')[2]) - 1}"}
 BESIDE = ("--extra-vars", json.dumps({**SECRET, **EARLIER, "eks_endpoint_public_cidrs": [f"{OUTSIDE}/32"]}))
 
 # Tasks that prod skips, by the reason. All others of its playbook run.
@@ -396,7 +397,7 @@ def test_a_minor_version_up(prod: Rehearsal) -> None:
         return {each["metadata"]["uid"] for each in client(prod).find(BUILT_IN[kind], "hello", f"app.kubernetes.io/component={component}")}
 
     pods, migrations = identities(POD, "service"), identities(JOB, "migration")
-    _, asked = rehearsed(prod.play, "--extra-vars", f"eks_version={SHIPPED}")
+    _, asked = rehearsed(prod.play, "--extra-vars", f"eks_version={NEWEST}")
     written = writes([each for each in asked.calls if each.service != "s3"])  # the store gets the new records
     assert written.pop("eks InsightsRefresh slipway-prod") == ["StartInsightsRefresh"], "insights first"
     assert written.pop("eks ClusterVersion slipway-prod") == ["UpdateClusterVersion"]

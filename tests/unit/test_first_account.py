@@ -34,17 +34,16 @@ def edit(file: Path, pattern: str, replacement: str) -> None:
     file.write_text(text)
 
 
-@pytest.mark.parametrize("file", FILES)
-def test_the_shipped_version_has_half_a_year_of_standard_support(file: str) -> None:
-    version = load_yaml(CHECKOUT / file)["eks_version"]
+def test_the_version_of_a_new_cluster_has_half_a_year_of_standard_support() -> None:
+    version = next(iter(VERSIONS))
     assert STANDARD_SUPPORT[version] == VERSIONS[version].standard > CHOSEN_ON + timedelta(days=183)
 
 
 def test_no_existing_cluster_gets_the_version_of_new_projects(project: Path) -> None:
     assert load_yaml(CHECKOUT / "roles/eks/defaults/main.yml")["eks_version"] == "", "the cluster keeps its own"
     for file in FILES:
-        assert load_yaml(project / file)["eks_version"] == load_yaml(CHECKOUT / file)["eks_version"]
-        edit(project / file, "^eks_version: .*", 'eks_version: "1.35"')
+        assert "eks_version" not in load_yaml(project / file)
+        edit(project / file, "^eks_cidr: ", 'eks_version: "1.35"\neks_cidr: ')
     upgraded = ansible_playbook("slipway.platform.upgrade", "-i", "local", folder=project)
     assert upgraded.returncode == 0, upgraded.stdout
     assert [load_yaml(project / file)["eks_version"] for file in FILES] == ["1.35", "1.35"]

@@ -2,7 +2,6 @@
 # An environment in a company's account, which has its network, certificate, DNS and IAM rules already.
 # docs/environments/company.md explains each part. Try it without an account: make rehearse ENV=company
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
-slipway_strict: true
 slipway_environment: company
 slipway_namespace: shop-company
 slipway_domain: apps.example.org

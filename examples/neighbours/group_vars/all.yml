@@ -1,7 +1,6 @@
 ---
 # An inventory with all neighbours (docs/environments/integrations.md). Copy the lines that you need into your own.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
-slipway_strict: true
 slipway_environment: prod
 slipway_namespace: hello
 slipway_domain: example.com

@@ -1,7 +1,6 @@
 ---
 # Only settings that differ between environments. Each service is described in its score.yaml. Settings that dev shares with stage are in nonprod.yml.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
-slipway_strict: true # a misspelt variable stops the run
 slipway_environment: dev
 slipway_namespace: hello-dev # stage's services are in the same cluster
 # The host name of a service is its name below this domain, unless its item sets host.

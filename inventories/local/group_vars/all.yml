@@ -1,7 +1,6 @@
 ---
 # Only settings that differ between environments. Each service is described in its score.yaml.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
-slipway_strict: true # a misspelt variable stops the run
 slipway_environment: local
 slipway_namespace: hello
 # The host name of a service is its name below this domain, unless its item sets host.
@@ -19,10 +18,6 @@ slipway_services:
 
 # Names of secrets, never values: a value is generated once and stays in the environment.
 slipway_secrets: []
-
-# The cluster admits only released images in the namespace of the services (docs/deliver/supply-chain.md).
-slipway_admission:
-  enabled: true
 
 # A release also compares the pages to which a service links. Links can have effects, so list no environment with real data.
 slipway_follow_links_in: [local]

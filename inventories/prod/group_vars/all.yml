@@ -1,7 +1,6 @@
 ---
 # Only settings that differ between environments. Each service is described in its score.yaml.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
-slipway_strict: true # a misspelt variable stops the run
 slipway_environment: prod
 slipway_namespace: hello
 # The host name of a service is its name below this domain, unless its item sets host.
@@ -35,7 +34,6 @@ ingress_provider: aws
 
 # The cluster: $73 a month for its control plane, plus the nodes that Auto Mode starts for the pods.
 eks_name: slipway-prod
-eks_version: "1.36"
 eks_cidr: 10.30.0.0/16
 eks_zones: [eu-central-1a, eu-central-1b, eu-central-1c]
 # A NAT gateway in each zone, about $38 a month each and $0.05 for each GB, so that the failure of a zone does not affect the others.
@@ -48,9 +46,6 @@ eks_access:
   # - {principal_arn: "arn:aws:iam::{{ aws_account_id }}:role/slipway-deliver-prod", role: admin} # see inventories/iam
   - {principal_arn: "arn:aws:iam::{{ aws_account_id }}:role/slipway-readers", role: reader}
 eks_log_retention_days: 365
-# Installed add-ons keep their versions until eks_version needs others, or a commit sets these to true.
-eks_addon_upgrades: false
-observability_addon_upgrades: false
 # The company's login, by which people reach the cluster (docs/operate/access.md).
 # slipway_login: {issuer_url: "https://login.example.org", client_id: kubernetes, access: [{group: platform, role: admin}]} # fill in
 
@@ -69,10 +64,6 @@ postgres_deletion_protection: true
 postgres_maintenance_window: sun:02:00-sun:03:00
 postgres_backup_window: 00:30-01:30
 postgres_log_retention_days: 365
-
-# The cluster admits only released images in the namespace of the services (docs/deliver/supply-chain.md).
-slipway_admission:
-  enabled: true
 
 # Backups go to another account and region, where nobody can delete them for 14 days (docs/operate/backups.md).
 slipway_backups:
