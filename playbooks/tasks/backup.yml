@@ -22,6 +22,7 @@
     backup_registry: "{{ slipway.registry }}"
     backup_site: "{{ lookup('slipway.platform.site') }}"
     backup_namespace: "{{ slipway.namespaces.backup }}"
+    backup_chart_namespaces: "{{ slipway.velero.namespaces }}"
     backup_files: "{{ slipway.saves_files }}"
     backup_image: "{{ slipway.backups.image | default('') }}"
   tags: backup

@@ -23,6 +23,12 @@ options:
     description: Image with restic, from the role C(backup). Without it, there are no CronJobs.
     type: str
     default: ""
+  chart_namespaces:
+    description: Namespaces of charts. Their claims are saved, unless the settings call them dispensable.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.2.0
 extends_documentation_fragment:
   - slipway.platform.site
   - slipway.platform.patches

@@ -23,6 +23,11 @@ options:
       plan: Show what comes back. This only reads.
       leave: Put aside the kubeconfig and the results of the lost region.
       move: Note in the backup storage that the environment runs in this region.
+  provisions:
+    description: For V(check), whether the run may change IAM roles and DNS records. It then fails if the backup storage does not answer.
+    type: bool
+    default: false
+    version_added: 0.2.0
   zones:
     description: The value of C(eks_zones).
     type: list

@@ -132,7 +132,8 @@ options:
         type: str
         default: ""
   classes:
-    description: Other kinds of server. An instance that changes its class gets a new server with the same binding, and a warning.
+    description: Other kinds of server. An instance that changes its class gets a new server with the same binding.
+      If the old one keeps data, that needs the waiver C(class_change).
     type: list
     elements: dict
     default: []

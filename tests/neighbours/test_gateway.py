@@ -135,6 +135,7 @@ def inventory(world: World, folder: Path, port: int) -> dict[str, Any]:
         "slipway_domain": "guest.localhost",
         "slipway_services": [{"name": "shop", "source": "shop", "replicas": 1}],
         "slipway_secrets": [],
+        "slipway_backups": False,
         "slipway_project_dir": str(folder),
         "slipway_state_dir": str(folder / "state"),
         "cluster_provider": "existing",

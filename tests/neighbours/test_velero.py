@@ -74,8 +74,9 @@ class Scene:
     def settings(self, **velero):
         store = {"endpoint": self.endpoint, "bucket": BUCKET, "credentials": "velero-store", "ca_file": str(self.folder / "ca.crt")}
         pause = next(name for node in self.world.find("v1", "Node") for image in node["status"]["images"] for name in image["names"] if "/pause:" in name)
+        claims = [{"namespace": SAVED, "claim": "notes", "dispensable": "only Velero is tested"}]
         return {
-            "slipway_backups": {"store": store, "recipients": [str(self.folder / "ada.pub")], "keep": "7d", "velero": velero},
+            "slipway_backups": {"store": store, "recipients": [str(self.folder / "ada.pub")], "keep": "7d", "velero": velero, "claims": claims},
             "charts_timeout": 900,
             "slipway_charts": [{"name": "notes", "chart": str(HERE / "velero"), "namespace": SAVED, "values": {"image": pause}}],
         }

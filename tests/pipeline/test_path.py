@@ -154,7 +154,7 @@ class Project:
             folder = self.repository / "inventories" / name
             (folder / "group_vars/nonprod.yml").unlink(missing_ok=True)
             own = local | self._environment(name) | (self._existing(name, ports) if name != "local" else {})
-            own.pop("slipway_backups")  # only an embedded cluster reaches a folder
+            own["slipway_backups"] = False  # only an embedded cluster reaches a folder
             (folder / "group_vars/all.yml").write_text(yaml.safe_dump(own, sort_keys=False))
             if name in ("stage", "prod"):
                 policy = yaml.safe_load((folder / "policy.yml").read_text())

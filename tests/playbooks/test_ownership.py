@@ -137,9 +137,9 @@ def test_adopted_twins_pass_the_first_check(prod: Environment) -> None:
     company = Company(prod.aws)
     company.repository("hello", FOREIGN_TAGS[1])
     company.role(f"{CLUSTER}-nodes", {})
-    refused = check(prod, slipway_backups={})
+    refused = check(prod, slipway_backups=False)
     adopt(prod.aws, said(refused))
-    passed = check(prod, slipway_backups={})
+    passed = check(prod, slipway_backups=False)
     assert (refused.returncode, passed.returncode) == (2, 0), passed.stdout
 
 

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.load import load
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
@@ -47,9 +48,11 @@ class Shop:
     admin: InPod
     service: InPod
 
-    def load(self, content: bytes, keep_as: str = "") -> list[str]:
+    def load(self, content: bytes, keep_as: str = "", by_hand: bool = False) -> list[str]:
+        """``by_hand``: the content is SQL that pg_dump did not write."""
         try:
-            return load(io.BytesIO(content), self.service.login.database, self.admin, self.machine.programs, keep_as)[1]
+            with waivers.applied({"unproven_dump": [self.service.login.database] if by_hand else []}):
+                return load(io.BytesIO(content), self.service.login.database, self.admin, self.machine.programs, keep_as)[1]
         finally:
             left = self.admin("SELECT datname FROM pg_database WHERE datname ~ '[.]' UNION SELECT rolname FROM pg_roles WHERE rolname ~ '[.]';\n")
             assert left == (f"{self.service.login.database}.{keep_as}\n" if keep_as else "")

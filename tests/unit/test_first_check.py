@@ -199,7 +199,7 @@ def test_a_load_balancer_for_an_own_cluster_takes_its_network_from_the_inventory
     with simulated.running(account_id=EXAMPLE) as account, kube_api.running() as cluster:
         create_zone(account)
         own = {"cluster_provider": "existing", "cluster_kubeconfig": str(cluster.kubeconfig(tmp_path))}
-        own |= {"postgres_provider": "local", "observability_profile": "off", "slipway_backups": {}}
+        own |= {"postgres_provider": "local", "observability_profile": "off", "slipway_backups": False}
         command = ("site.yml", "-i", "prod", "--check", "--tags", "registry,ingress")
         done = ansible_playbook(*command, folder=project, extra=own, environ=account.environ)
     assert done.returncode == 0, done.stdout

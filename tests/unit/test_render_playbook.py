@@ -81,6 +81,7 @@ class Environment:
             "slipway_secrets": [],
             "slipway_project_dir": str(CHECKOUT),
             "slipway_state_dir": str(self.state),
+            "slipway_backups": False,
             "cluster_provider": "existing",
             "cluster_kubeconfig": str(self.folder / "kubeconfig"),
             "registry_provider": "existing",

@@ -50,7 +50,7 @@ PROVISIONED = [
     (EXTERNAL_DNS | {"ingress_result": {"dns": {"found": True}}}, "charts", "charts"),
     ({"slipway_tree": FLUX}, "charts", "charts flux_sync"),
     ({}, "backup", "backup/store"),
-    ({"slipway_backups": {}}, "backup", ""),
+    ({"slipway_backups": False}, "backup", ""),
     ({"backup_result": {"velero": {"schedules": ["gone"]}}}, "backup", "backup/store backup/velero"),
     ({}, "observability", "set_fact observability"),
     ({"observability_result": {"mesh": True}}, "observability", "release_needs_info set_fact observability"),
@@ -62,8 +62,8 @@ BACKUPS = [
     ({}, "backup"),
     (VOLUME, "backup/image backup/image serving_admit backup"),
     (VOLUME | {"backup_result": {"image": "restic"}}, "backup/image serving_admit backup"),
-    ({"slipway_backups": {}}, ""),
-    ({"slipway_backups": {}, "backup_result": {"scheduled": ["gone"]}}, "backup"),
+    ({"slipway_backups": False}, ""),
+    ({"slipway_backups": False, "backup_result": {"scheduled": ["gone"]}}, "backup"),
 ]
 
 

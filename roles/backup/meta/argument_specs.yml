@@ -84,7 +84,7 @@ argument_specs:
         required: true
         version_added: 0.1.0
       backup_chart_namespaces:
-        description: Namespaces of charts, which Velero saves.
+        description: Namespaces of charts. The CronJobs save their claims, and Velero saves their objects.
         type: list
         elements: str
         default: []

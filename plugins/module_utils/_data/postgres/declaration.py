@@ -9,7 +9,20 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
+
+WRITING_READER = Danger("writing_reader", "readers", "A reader of `postgres_readers` logs in although it can write.")
+UNPROVEN_DUMP = Danger(
+    "unproven_dump",
+    "databases",
+    "`load` takes SQL that may be cut off, as pg_dump did not write it, or whose letters UTF-16 may have changed.",
+)
+CLASS_CHANGE = Danger(
+    "class_change",
+    "servers",
+    "A server that keeps data changes its class, and its services go on with an empty one.",
+)
 
 _LONGEST_NAME = 40
 
@@ -38,4 +51,4 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
     return wrong_readers(environment.settings.own["postgres_readers"])
 
 
-FEATURE = Feature(reads={"postgres_readers": ()}, conflicts=conflicts)
+FEATURE = Feature(reads={"postgres_readers": ()}, conflicts=conflicts, dangers=(WRITING_READER, UNPROVEN_DUMP, CLASS_CHANGE))

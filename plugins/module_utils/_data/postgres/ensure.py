@@ -78,13 +78,14 @@ def ensure(request: Request, client: Client | None, psql: Administrator | None, 
     wishes = [extensions.Wish(name, used[own], f"{own.service}.{own.resource}") for own, names in request.extensions.items() for name in names]
     steps = replace(steps, extensions=extensions.plan(extensions.look(psql, wishes, catalog.databases), wishes, request.policy.admin_extensions))
     outdated: list[str] = []
+    locked = writable.locked_out(psql, catalog, reading)
     if request.readers is not None:
-        logins = readers.logins(catalog, of_readers, request.policy, random.bytes)
+        logins = readers.logins(catalog, of_readers, request.policy, random.bytes, locked)
         listed = [item["name"] for item in request.readers]
         leaving = readers.leaving(catalog, listed, reading)
         steps = _with_readers(steps, logins, leaving, readers.rights(psql, catalog, reading))
         outdated = readers.outdated(state.store, listed)
-    warnings = [*warnings, *without_database, *writable.warnings(psql, catalog, reading)]
+    warnings = [*warnings, *without_database, *locked.values()]
     if client and psql and not dry_run:
         store.write(client, secrets.changes)
         _forget_migrations(client, [own for own, binding in used.items() if binding.database not in catalog.databases])
@@ -112,7 +113,7 @@ def _delete_secrets(client: Client, namespace: str, names: Sequence[str]) -> Non
 
 def _with_readers(steps: Plan, logins: Plan, leaving: Plan, rights: tuple[plan.Statement, ...]) -> Plan:
     """The rights come last, because they run in their databases and cover the tables of extensions."""
-    roles, endings = (*steps.roles, *logins.roles, *leaving.roles), (*steps.rights, *leaving.rights)
+    roles, endings = (*steps.roles, *logins.roles, *leaving.roles), (*steps.rights, *logins.rights, *leaving.rights)
     return replace(steps, roles=roles, rights=endings, extensions=(*steps.extensions, *rights))
 
 

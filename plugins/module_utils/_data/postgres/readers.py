@@ -94,21 +94,25 @@ def chosen(items: Sequence[Mapping[str, str]], used: Mapping[Binding, Binding]) 
     return readers, warnings
 
 
-def logins(catalog: Catalog, passwords: Mapping[Reader, str], policy: Policy, salt: Salt) -> Plan:
-    """Return the statements for the groups and logins."""
+def logins(catalog: Catalog, passwords: Mapping[Reader, str], policy: Policy, salt: Salt, locked: Collection[Reader] = ()) -> Plan:
+    """Return the statements for the groups and logins. ``locked``: the readers that must not log in."""
     roles: list[Statement] = []
+    endings: list[Statement] = []
     for group in sorted({reader.group for reader in passwords}):
         roles += plan.role(group, catalog.roles.get(group), Role())
     settings = {**policy.settings, "default_transaction_read_only": "on"}
     for reader, password in passwords.items():
         _refuse_foreign(catalog, reader)
-        wanted = Role(login=True, limit=_CONNECTIONS, member_of=frozenset({reader.group}), settings=settings)
-        roles += plan.role(reader.login, catalog.roles.get(reader.login), wanted)
-        if not catalog.accepts(reader.login, password):
+        wanted = Role(login=reader not in locked, limit=_CONNECTIONS, member_of=frozenset({reader.group}), settings=settings)
+        present = catalog.roles.get(reader.login)
+        roles += plan.role(reader.login, present, wanted)
+        if reader in locked:
+            endings += plan.retire(reader.login).rights if present and present.login else ()
+        elif not catalog.accepts(reader.login, password):
             verifier = literal(scram.verifier(password, salt(scram.SALT_BYTES)))
             sql = f"ALTER ROLE {identifier(reader.login)} PASSWORD {verifier}"
             roles.append(Statement(sql, f"set the password of {reader.login}"))
-    return Plan(roles=tuple(roles))
+    return Plan(roles=tuple(roles), rights=tuple(endings))
 
 
 def _groups(catalog: Catalog) -> set[str]:

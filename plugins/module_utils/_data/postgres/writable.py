@@ -6,9 +6,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.catalog import Catalog
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.declaration import WRITING_READER
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.extensions import enter
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Psql
@@ -51,14 +53,19 @@ SELECT coalesce(jsonb_agg(what ORDER BY rank, what), '[]') FROM (
 """
 
 
-def warnings(psql: Psql | None, catalog: Catalog, readers: Iterable[Reader]) -> list[str]:
-    """Return a warning for each reader that can write in its database. It only reads, so check mode warns, too."""
+def locked_out(psql: Psql | None, catalog: Catalog, readers: Iterable[Reader]) -> dict[Reader, str]:
+    """Return each reader that could write in its database, with a warning. This only reads.
+
+    To refuse the run instead would also stop the migration that revokes the rights.
+    """
+    waived = waivers.of_task()
     asked = [reader for reader in readers if reader.binding.database in catalog.databases]
+    asked = [reader for reader in asked if not waived.cover(WRITING_READER, reader.name)]
     if psql is None or not asked:
-        return []
+        return {}
     answers = psql("".join(_question(catalog, reader) for reader in asked)).strip().split("\n")
     found = [read_json(answer, "the output of psql") for answer in answers]
-    return [_warning(reader, objects) for reader, objects in zip(asked, found, strict=True) if objects]
+    return {reader: _warning(reader, objects) for reader, objects in zip(asked, found, strict=True) if objects}
 
 
 def _question(catalog: Catalog, reader: Reader) -> str:
@@ -74,4 +81,6 @@ def _warning(reader: Reader, objects: Sequence[str]) -> str:
     more = f" and {len(objects) - _SHOWN} more" if len(objects) > _SHOWN else ""
     named = printable(", ".join(objects[:_SHOWN])) + more
     advice = f"let a migration revoke these rights from PUBLIC, or from {reader.group} or {reader.login}"
-    return f"postgres_readers ({reader.name}) can still write in {reader.binding.database}: {named}; {advice}"
+    advice += f", and deploy again; {waivers.of_task().advice(WRITING_READER, reader.name)}"
+    cause = f"can't log in, because it could write in {reader.binding.database}"
+    return f"postgres_readers ({reader.name}) {cause}: {named}; {advice}"

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
@@ -18,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.declaration import CLASS_CHANGE
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import ensure as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Stored
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID, shared
@@ -54,6 +56,8 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
     known = read(client, namespace=store).store if client else {}
     wanted = [Instance(**each) for each in params["instances"]]
     changes = _changes_of_class(servers, wanted, known)
+    for line in changes.values():
+        progress(line)
     # An id contains the class. Without its old id, a server that changes its class takes along all services that share it.
     free = {name: replace(known[name], labels={key: text for key, text in known[name].labels.items() if key != ID}) for name in changes}
     used, warnings = shared(wanted, {**known, **free}, servers.secret_type)
@@ -78,7 +82,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
         volumes=[_volume(servers, each, instance) for each, instance in (used | kept).items() if servers.like(instance).storage],
         changed=stored.changed or applied.changed,
         diff=[stored.diff, *applied.diff],
-        warnings=[*warnings, *changes.values(), *of_patches],
+        warnings=[*warnings, *of_patches],
     )
 
 
@@ -91,7 +95,7 @@ def _forget_migrations(client: Client, servers: Servers, users: Mapping[Instance
 
 
 def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mapping[str, Stored]) -> dict[str, str]:
-    """Return a warning for each server that exists with another class, by its name. Raise ``InvalidInput`` for a class that the type lacks."""
+    """Describe each server that exists with another class, by its name. Refuse an unknown class, and to leave data behind."""
     found = {}
     for each in wanted:
         if each.resource_class and each.resource_class not in servers.classes:
@@ -99,7 +103,10 @@ def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mappi
         stored = known.get(each.name)
         if stored and stored.type == servers.secret_type and (old := Instance.of(stored)).resource_class != each.resource_class:
             fate = f"stays on the volume {servers.namespace}/{each.name}, unused" if servers.like(old).storage else "is lost"
-            found[each.name] = f"{each.name} changes its class to {each.resource_class or 'default'}: a new server replaces the old one, whose content {fate}"
+            change = f"its class changes to {each.resource_class or 'default'}, so an empty server replaces the old one"
+            found[each.name] = f"{each.name}: {change}, whose content {fate}"
+            if servers.like(old).storage:
+                waivers.of_task().require(CLASS_CHANGE, each.name, change, f"write the class {old.resource_class} again")
     return found
 
 

@@ -13,10 +13,12 @@ from functools import partial
 from itertools import chain
 from typing import IO, Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import plan
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.declaration import UNPROVEN_DUMP
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import session, source, staging
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.adapt import Adapter
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.order import Order
@@ -27,7 +29,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.ps
 
 _TOO_OLD = "\nThis psql is too old to run a dump safely. Raise postgres_image_generation in the inventory, and run `site.yml`."
 _REPORT_BYTES = 1 << 16
-_RECODED = "The dump is in UTF-16, as PowerShell's > writes it. That may have changed letters and line ends."
+_RECODED = "it is in UTF-16, as PowerShell's > writes it, which may have changed letters and line ends"
+_UNMARKED = "it lacks pg_dump's first and last comment, so nothing proves that it is complete"
+_MARK = b"PostgreSQL database dump"
+_HEAD_BYTES = 1 << 20
 _REORDERED = "Inherited columns now come first in {}. Check each SELECT * and each INSERT without column names on them."
 _BY_HAND = "The new database lacks what was added to the old one by hand: {}."
 _STRANGERS = "The service's role now owns the objects of {}."
@@ -52,6 +57,19 @@ def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs, keep
     return staged(stream, stage, staging.look(psql, database), psql, programs, Wishes(stage.swap(keep_as)))
 
 
+def check(stream: IO[bytes], database: str) -> None:
+    """Raise the errors that the beginning of a dump shows."""
+    form, dump = source.recognize(stream)
+    if form == source.RECODED:
+        _refuse_unproven(database, _RECODED)
+    elif form == "plain" and _MARK not in dump.read(_HEAD_BYTES):
+        _refuse_unproven(database, _UNMARKED)
+
+
+def _refuse_unproven(database: str, cause: str) -> None:
+    waivers.of_task().require(UNPROVEN_DUMP, database, f"the dump may be wrong: {cause}", "write it with pg_dump --file")
+
+
 def staged(
     stream: IO[bytes],
     stage: staging.Staging,
@@ -62,6 +80,8 @@ def staged(
 ) -> tuple[dict[str, int], list[str]]:
     """Load a dump into the new database. Return the same as ``load``."""
     form, dump = source.recognize(stream)
+    if form == source.RECODED:
+        _refuse_unproven(stage.database, _RECODED)
     owner = owner_of(stage.database)
     settings, nullable = (found.defaults(), found.nullable) if wishes.own else ({}, ())
     functions = session.begin(owner, found.path(stage.database), settings, nullable)
@@ -71,6 +91,8 @@ def staged(
     try:
         psql(stage.clear() + stage.create(plan.enable(loader, os.urandom), found))
         report = run(adapter.adapted(Script(blocks, form == source.RECODED)))
+        if not adapter.proven:
+            _refuse_unproven(stage.database, _UNMARKED)
         if wishes.mask:
             _mask(wishes.mask, functions, run)
         if adapter.privileges:  # at last, because the owner may have taken rights from itself that all other steps need
@@ -87,9 +109,7 @@ def staged(
         with suppress(ValueError):  # a thread still waits for the next block
             blocks.close()
         left = _clear(psql, stage)
-    warnings = _lacking(adapter) + _notes(report) + left + [_RECODED] * (form == source.RECODED)
-    if not adapter.proven:
-        warnings.append("The file lacks pg_dump's first and last comment, so nothing proves that it was complete.")
+    warnings = _lacking(adapter) + _notes(report) + left
     return dict(+adapter.left_out), warnings + _changes(found, wishes.own)
 
 

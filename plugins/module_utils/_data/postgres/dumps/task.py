@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection, model
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, source, staging
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, staging
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod
 
@@ -67,7 +67,7 @@ def postgres_load(params: dict[str, Any], check_mode: bool, progress: Progress) 
     # Only the raw file is closed: after an error, a thread may still wait for a slow pipe, and holds the lock of the buffer.
     with stream.raw:  # type: ignore[attr-defined]
         if check_mode:
-            source.recognize(stream)
+            load.check(stream, database)
             return Loaded(database, change)
         with Ticker(progress).during(f"Loading {database}"):
             psql, programs = _reach(params, progress)

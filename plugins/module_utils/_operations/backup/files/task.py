@@ -37,10 +37,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import identity
 
 _ABSENT = f"{NAME}.claims names {{}}, but there is no such claim: correct the name, restore the claim, or call it dispensable in an earlier entry"
-_SHARED_KEY = (
-    "the pods that save the volumes in {} get the secret {}, so whoever may read Secrets there can delete all backups: "
-    "let the server lock or keep the versions of objects (docs/operate/backups.md)"
-)
+_GONE = f"the claim {{}} has backups, but is gone: restore it, or call it dispensable in {NAME}.claims"
 
 
 @dataclass(frozen=True)
@@ -65,7 +62,7 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     filed: list[tuple[Volume, Part]] = []
     if option["backups"]:
         given, results = Given.of(option["backups"]), dict(Results.among(option["results"]).by_role)
-        entries, warnings = _entries(client, given.settings.claims, results)
+        entries, warnings = _entries(client, given.settings.claims, results, params.get("chart_namespaces") or ())
         results[OF_USERS] = {"image": params["image"], "backups": entries}
         if params["image"]:
             context = replace(context_of(option | {"history": ""}, progress, check_mode=check_mode), results=results)
@@ -73,7 +70,6 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
                 more, changed = kind.scheduled(parts, check_mode) if hasattr(kind, "scheduled") else ([], False)
                 objects, granted = objects + more, granted or changed
                 filed += [(kind, part) for part in parts if isinstance(kind, Volume)]
-        warnings += _shared_key(given, objects, option.get("services_namespace", "")) if granted else []
         granted |= _retire_roles(client, given, results, check_mode, progress)
     if not objects and not client.get(NAMESPACE, None, params["namespace"]):
         return Result(entries, changed=granted, warnings=warnings)
@@ -87,14 +83,6 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     saved, failures = _first_points(client, filed, check_mode, progress) if not notes.read(cluster).plan else (False, [])
     changed = applied.changed or granted or saved
     return Result(entries, scheduled, applied.objects, changed, applied.diff, [*warnings, *failures])
-
-
-def _shared_key(given: Given, objects: Sequence[Object], namespace: str) -> list[str]:
-    """Warn if the services' namespace gets named credentials: Slipway can't limit them to a repository."""
-    store = given.settings.store
-    there = any(each["kind"] == CRON_JOB.kind and each["metadata"]["namespace"] == namespace for each in objects)
-    named = store.credentials if isinstance(store, Bucket) else ""
-    return [_SHARED_KEY.format(namespace, named)] if there and named else []
 
 
 def _retire_roles(
@@ -142,8 +130,13 @@ def _first_points(
     return not all(failures), list(filter(None, failures))
 
 
-def _entries(client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapping[str, Any]]) -> tuple[list[dict[str, Any]], list[str]]:
-    """Return an entry for each claim that the inventory names, and warnings. The first wish that fits a claim holds."""
+def _entries(
+    client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapping[str, Any]], of_charts: Sequence[str] = ()
+) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return an entry for each claim that the inventory names, and warnings. The first wish that fits a claim holds.
+
+    ``of_charts``: the namespaces in which each claim is saved that nobody names.
+    """
     roles = declared({role: result for role, result in results.items() if role != OF_USERS})
     # A claim that is lost stays a part, or nobody could restore it.
     saved = [part for part in declared({OF_USERS: results.get(OF_USERS, {})}) if not part.dispensable]
@@ -159,6 +152,14 @@ def _entries(client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapp
             warnings.append(f"{NAME}.claims has no effect on {wish.namespace}/{wish.claim}: pgBackRest always saves PostgreSQL")
         for entry in _of(wish, [*names, wish.claim] if wish.dispensable or "*" not in wish.claim else names):
             found.setdefault((wish.namespace, entry["claim"]), entry)
+    for namespace in of_charts:
+        present = {each["metadata"]["name"] for each in claims.lasting(client, namespace)}
+        wish = Claim(namespace, "*")
+        others = [part.claim for part in roles if part.namespace == namespace]
+        others += [each.claim for each in wishes if each.namespace == namespace]
+        names = [name for name in _fitting(wish, present, saved) if not any(fnmatchcase(name, each) for each in others)]
+        warnings += [_GONE.format(f"{namespace}/{name}") for name in names if name not in present]
+        found |= {(namespace, entry["claim"]): entry for entry in _of(wish, names)}
     return list(found.values()), warnings
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections import deque
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
@@ -62,12 +63,13 @@ def send(images: Collection[str], running: Collection[str], second: Registry, ac
     bare = [each for each in copies if done[each].reason == refusals.POLICY_REFUSED]
     done |= _promote(bare, access, CARRY, check_mode)
     extended = [image for image, promoted in done.items() if promoted.state == CHANGED and _has_overflow(promoted)]
-    untidy = [] if check_mode else _drop_repeats(extended, access)
+    if not check_mode:
+        _drop_repeats(extended, access)
     action = f"copied to {second.prefix}"
     if second.profile and not known_profile(second.profile):
         action += f", where only a run with the profile {second.profile} can add a repository"
     warnings = _judged(done, {Reference.parse(image).digest for image in running}, action)
-    return any(each.state == CHANGED for each in done.values()), [*warnings, *untidy]
+    return any(each.state == CHANGED for each in done.values()), warnings
 
 
 def _ensure_repositories(copies: Sequence[Image], second: Registry, access: Access, check_mode: bool) -> bool:
@@ -113,19 +115,15 @@ def _has_overflow(promoted: Promoted) -> bool:
     return any(name.endswith(OVERFLOW) for name in promoted.referrers)
 
 
-def _drop_repeats(copies: Sequence[Image], access: Access) -> list[str]:
-    """Nobody signs in the second registry, so no writer there drops the repeated statements. Return warnings."""
-    warnings = []
+def _drop_repeats(copies: Sequence[Image], access: Access) -> None:
+    """Nobody signs in the second registry, so no writer there drops the repeated statements."""
     with Registries(access) as connect:
         for copy in copies:
             digest = Digest.parse(str(copy.source.digest))
             source = routine.Image(connect(copy.source.registry), copy.source.repository, digest)
             saved = routine.Image(connect(copy.destination.registry), copy.destination.repository, digest)
-            try:
+            with suppress(SlipwayError):  # they only take room, until the next new statement
                 saved.follow(source, utc_now())
-            except SlipwayError as error:
-                warnings.append(f"the copy of {copy.source} keeps repeated attestations: {error.message}")
-    return warnings
 
 
 def _own(wanted: Sequence[repository_options.Repository]) -> repository_options.Request:

@@ -12,12 +12,13 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import files, stored
+from ansible_collections.slipway.platform.plugins.module_utils._base import files, stored, waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.declaration import UNKNOWN_REGION
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Given, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, rebuild
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
@@ -37,7 +38,6 @@ class Result:
     change: str = ""
     variables: dict[str, object] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
-    warnings: list[str] = field(default_factory=list)
 
 
 def choose(given: Given, zones: Sequence[str], registry: str) -> Result:
@@ -121,12 +121,19 @@ def move(given: Given, zones: Sequence[str], progress: Progress) -> Result:
     return Result(True)
 
 
-def check(given: Given, progress: Progress) -> Result:
-    """Refuse a run in a region that the environment has left. It would change the IAM roles and DNS records that both regions share."""
+def check(given: Given, progress: Progress, provisions: bool = False) -> Result:
+    """Refuse a run in a region that the environment has left. It would change the IAM roles and DNS records that both regions share.
+
+    Only a run that ``provisions`` must know it, so that a release and a restore need no backup storage.
+    """
     try:
         note = _note(given, progress)
     except SlipwayError as error:  # the steps that need the store say more
-        return Result(warnings=[f"it is unknown whether a failover has moved {given.environment} to another region: {error.message}"])
+        cause = f"it is unknown whether a failover has moved it to another region: {error.message}"
+        if provisions and isinstance(error, Unreachable | Denied):
+            waivers.of_task().require(UNKNOWN_REGION, given.environment, cause, "make the backup storage answer")
+        progress(f"{given.environment}: {cause}")
+        return Result()
     if note and note["region"] != given.aws["region"]:
         moved = f"{given.environment} moved to {note['region']} at {note['at']}, and this run would work in {given.aws['region']}; nothing was changed"
         write = f"write aws_region: {note['region']} and eks_zones: [{', '.join(note['zones'])}] in the inventory (docs/operate/restore.md#the-region)"

@@ -68,8 +68,9 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
         return Result()
     noted = notes.read(cluster)
     if not remembered(place.given).history:
-        unsaved = with_parts and not losses.is_empty(place, noted)
-        return Result(warnings=["nothing was saved, because no run of site.yml has turned the backups on"] if unsaved else [])
+        if with_parts and not losses.is_empty(place, noted):
+            raise NotFound(f"no run has turned the backups on: run {place.command('site')}")
+        return Result()
     if noted.unfinished:
         return Result(warnings=[f"nothing was saved, because a rebuild has not ended; its source, the backup chain {noted.plan and noted.plan.history}, stays"])
     now = losses.holders(place, cluster.client)
@@ -84,7 +85,7 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
     store = found(place.given, place.progress)
     if store is None or not store.history:
         said = f"{place.given.settings.store.location} lacks the backup chain of this cluster: run {place.command('site')}, which begins one"
-        if with_parts:
+        if with_parts or not check_mode:  # in check mode, an earlier task would have begun it
             raise NotFound(said)
         return Result(warnings=[f"nothing was saved, because {said}"])
     if _has_nothing(place, cluster, store, noted):
@@ -145,7 +146,7 @@ def _save_state(place: ClusterAccess, cluster: documents.Store, store: Store, re
             saved = Saved(store)
             new, warnings = write(True)
         if any(new.values()) and not check_mode:
-            warnings += _expire(saved, place)
+            _expire(saved, place)
         if second := place.given.settings.registry:
             serving = history.current(state.revisions)
             running = images_of(serving.manifests if serving else ())
@@ -164,11 +165,10 @@ def _with_absent_keys(state: State, saved: Saved, key_files: Mapping[str, str]) 
     return replace(state, keys={**state.keys, **{name: earlier[name] for name in absent & earlier.keys()}}), warnings
 
 
-def _expire(saved: Saved, place: ClusterAccess) -> list[str]:
+def _expire(saved: Saved, place: ClusterAccess) -> None:
     try:
         saved.expire(place.given.settings.keep, utc_now())
     except LeaseLost:
         raise
     except SlipwayError as error:
-        return [f"old secrets and records stay in the backup storage until a later run: {error.message}"]
-    return []
+        place.progress(f"Old secrets and records stay in the backup storage until a later run: {error.message}")

@@ -44,7 +44,7 @@ def backup_region(params: dict[str, Any], check_mode: bool, progress: Progress) 
     if check_mode and params["step"] in ("leave", "move"):
         return region.Result(True)
     return {
-        "check": lambda: region.check(given, progress),
+        "check": lambda: region.check(given, progress, params.get("provisions", False)),
         "choose": lambda: region.choose(given, params["zones"], params["registry_provider"]),
         "plan": lambda: region.plan(place, params["to"].strip(), params["site"].get("history") or ""),
         "leave": lambda: region.leave(place),

@@ -149,15 +149,14 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
     people, wrapped = _wrap(made, planned, check_mode)
     made, began = _history(made, planned.memory, history, check_mode)
     changes += [*wrapped, *began]
-    unseen = []
     if isinstance(settings.store, Folder) and store.cluster(given):
         if podman.is_hidden(check_mode):
-            unseen.append(f"only root can see whether the nodes have mounted {settings.store.path}")
+            progress(f"Only root can see whether the nodes have mounted {settings.store.path}")
         else:
             changes += _mount(made, settings.store, check_mode)
     if settings.velero and not settings.velero.bucket.credentials and identity.ensure_for_velero(given, settings.velero.bucket, check_mode, progress):
         changes.append("give Velero an identity in AWS")  # before its chart, because a pod gets it only at its start
-    warnings = [*planned.warnings, *_left_behind(planned, made, people), *unseen]
+    warnings = [*planned.warnings, *_left_behind(planned, made, people)]
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
     return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, warnings)
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.manifests import manifests
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.model import Instance
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.task import describe
@@ -166,7 +167,9 @@ def test_the_cluster_admits_the_pods_and_lets_only_their_service_in(kind: str) -
     ]
 
 
-def test_a_change_of_class_replaces_the_server_for_all_who_share_it_and_keeps_binding_and_volume(api: KubeApi, tmp_path: Path) -> None:
+def test_a_change_of_class_replaces_the_server_for_all_who_share_it_and_keeps_binding_and_volume(
+    api: KubeApi, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def changed(**more: str) -> tuple[set[str], str]:
         found = ensure(api, tmp_path, "redis", SHOP | more, STOCK | more)
         assert {each["secret"] for each in found["bindings"]} == {"shop-store"}
@@ -177,6 +180,9 @@ def test_a_change_of_class_replaces_the_server_for_all_who_share_it_and_keeps_bi
     kinds, uri = changed(id="jobs")
     assert kinds == {"Deployment"}
     assert changed(id="persistent_jobs", resource_class="persistent") == ({"StatefulSet", "PersistentVolumeClaim"}, uri)
+    with pytest.raises(AssertionError, match=r"class_change: \[shop-store\]"):
+        ensure(api, tmp_path, "redis", SHOP | {"id": "jobs"}, STOCK | {"id": "jobs"}, check=True)
+    monkeypatch.setattr(waivers, "of_task", lambda: waivers.Waivers.read({"class_change": ["shop-store"]}))
     assert changed(id="jobs") == ({"Deployment", "PersistentVolumeClaim"}, uri)
 
 

@@ -22,7 +22,7 @@ def score(kind: str, class_: str | None = None) -> dict[str, Any]:
 
 
 def refusal(cluster: str, given: object, found: dict[str, Any], run: Run) -> str:
-    settings = Settings.read({"cluster_provider": cluster, "slipway_backups": given}.get)
+    settings = Settings.read({"cluster_provider": cluster, "slipway_namespace": "shop", "slipway_backups": given}.get)
     assert not settings.mistyped
     return str(opening._data(Environment(settings, Results({}), found), run)["unsaved"])
 
@@ -59,3 +59,12 @@ def test_the_images_outlive_the_account_if_the_data_does(keeper: str, host: str,
     environment = Environment(Settings.read((given | {"slipway_waivers": {"images_in_own_account": waived}}).get), Results({}))
     assert bool(opening._data(environment, Run(stage="provision"))["unsaved"]) == refused
     assert not opening._data(environment, Run(stage="rebuild", switches=Switches(deploys=True)))["unsaved"]
+
+
+def test_named_credentials_reach_the_services_only_with_a_waiver() -> None:
+    store = {"store": {"bucket": "shop", "endpoint": "https://s3.example.com", "credentials": "store"}}
+    assert "shared_backup_credentials" in refusal("existing", store, score("volume"), Run(stage="deploy"))
+    assert not refusal("existing", store, score("postgres"), Run(stage="deploy"))
+    for namespace, refused in (("shop", True), ("tools", False)):
+        claims = {"claims": [{"namespace": namespace, "claim": "files"}]}
+        assert bool(refusal("existing", store | claims, {}, Run(stage="deploy"))) == refused

@@ -56,7 +56,7 @@ class Task:
 
     def scratch(self, name: str) -> Path:
         folder = Path(self.root, "scratch", name)
-        folder.mkdir(exist_ok=True)
+        folder.mkdir(parents=True, exist_ok=True)
         return folder
 
 

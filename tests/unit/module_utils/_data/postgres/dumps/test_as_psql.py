@@ -65,7 +65,7 @@ def test_the_rows_are_those_that_psql_writes(shop: Shop, seed: int, name: str, c
     done = subprocess.run(command, input=(first + ours).encode(), capture_output=True, check=False)
     assert done.returncode == 0, done.stderr[-500:]
     wanted = shop.service(ROWS)
-    shop.load(f"SET client_encoding = '{name}'; SET backslash_quote = on;\n{whole}".encode(codec))
+    shop.load(f"SET client_encoding = '{name}'; SET backslash_quote = on;\n{whole}".encode(codec), by_hand=True)
     assert shop.service(ROWS).splitlines() == wanted.splitlines()
     assert wanted.count("\n") > 100
 

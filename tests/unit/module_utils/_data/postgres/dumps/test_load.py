@@ -5,13 +5,16 @@
 from __future__ import annotations
 
 import gzip
+import io
 import subprocess
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.dump import dump
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.load import check
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Login
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.databases import copy
@@ -74,6 +77,19 @@ def test_an_own_dump_returns_while_the_service_is_connected(shop: Shop, tmp_path
             assert next(session.stdout or iter(())) == "DELETE 1\n"
             assert shop.load(file.read_bytes()) == []
         assert shop.service("TABLE before;\n") == "whole|[7]\n"
+
+
+def test_sql_that_may_be_cut_or_recoded_needs_a_waiver(shop: Shop) -> None:
+    sql = "CREATE TABLE after AS SELECT 'Grüße' AS data;\n"
+    marked = f"--\n-- PostgreSQL database dump\n--\n{sql}--\n-- PostgreSQL database dump complete\n--\n"
+    check(io.BytesIO(marked.encode()), "shop")
+    for content in (sql.encode(), marked.encode("utf-16")):
+        for step in (partial(check, io.BytesIO(content), "shop"), partial(shop.load, content)):
+            with pytest.raises(SlipwayError, match=r"unproven_dump: \[shop"):
+                step()
+    assert shop.service("TABLE before;\n") == "whole\n"
+    assert shop.load(sql.encode(), by_hand=True) == []
+    assert shop.service("TABLE after;\n") == "Grüße\n"
 
 
 def test_the_old_data_stays_closed_and_can_return(shop: Shop, tmp_path: Path) -> None:

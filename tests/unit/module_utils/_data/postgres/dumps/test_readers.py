@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.ensure import Request, ensure
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Policy, Server
@@ -114,6 +115,10 @@ def test_the_warning_names_exactly_what_a_reader_can_write(database, seed):
     [warning] = database.converge(database.reader).warnings
     assert foretold == [warning] == database.converge(database.reader).warnings
     reader = database.session(f"{database.reader}.reader")
+    with pytest.raises(CommandFailed):
+        reader("SELECT 1;\n")
+    with waivers.applied({"writing_reader": [database.reader]}):
+        assert database.converge(database.reader).warnings == []
     for name, (sql, attempt) in grants.items():
         try:
             reader(f"SET default_transaction_read_only = off;\n{attempt.format(name)};\n")
@@ -133,5 +138,10 @@ def test_later_grants_and_odd_names_are_named_until_they_are_revoked(database):
     [warning] = database.converge(database.reader).warnings
     assert all(part in warning for part in ('table public."a', "later tables of", "object 77"))
     assert "\x1b" not in warning
+    reader = database.session(f"{database.reader}.reader")
+    with pytest.raises(CommandFailed, match="not permitted to log in"):
+        reader("SELECT 1;\n")
+    assert not database.converge(database.reader).changed
     service(f"DROP TABLE {odd}; SELECT lo_unlink(77); ALTER DEFAULT PRIVILEGES REVOKE ALL ON TABLES FROM PUBLIC;\n")
     assert database.converge(database.reader).warnings == []
+    assert reader("SELECT 1;\n").strip() == "1"

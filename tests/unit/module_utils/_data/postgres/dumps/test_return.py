@@ -237,7 +237,7 @@ def test_a_function_that_an_edited_dump_changes_stays_changed(shop: Shop) -> Non
     sql += "".join(f"CREATE {define.format(name, 1)}" for name in "abc")
     edits = [f"CREATE OR REPLACE {define.format('a', 2)}", "ALTER FUNCTION c RENAME TO d;", "DROP FUNCTION b;"]
     sql += "".join(f"CREATE {define.format(f'f{n}', 0)}CREATE TABLE t{n} (); {edit}\n" for n, edit in enumerate(edits))
-    shop.load(sql.encode())
+    shop.load(sql.encode(), by_hand=True)
     assert shop.service("SELECT a(), d(), to_regproc('b'), to_regproc('c');\n") == "2|1||\n"
 
 

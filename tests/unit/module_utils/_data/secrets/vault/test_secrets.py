@@ -221,7 +221,7 @@ def test_deleted_secrets_can_be_brought_back(shop: Shop, monkeypatch: pytest.Mon
 def test_only_a_teardown_with_purge_deletes_the_secrets(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
     shop.runs()
     monkeypatch.setenv("VAULT_TOKEN", shop.server.token(shop.path, vault.TO_RUN + vault.TO_PURGE))
-    given = {"secrets_provider": "vault", "secrets_vault": shop.server.settings(), "slipway_backups": {}, "slipway_state_dir": str(shop.folder / "state")}
+    given = {"secrets_provider": "vault", "secrets_vault": shop.server.settings(), "slipway_backups": False, "slipway_state_dir": str(shop.folder / "state")}
     for purge, left in ((False, shop.in_vault), (True, {})):
         done = ansible_playbook("-i", "local", "teardown.yml", extra=given | {"slipway_environment": shop.path.partition("/")[2], "slipway_purge": purge})
         assert (done.returncode, shop.in_vault, "stay in Vault" in done.stdout) == (0, left, not purge), done.stdout[-3000:]

@@ -221,6 +221,19 @@ def test_users_add_claims_and_overrule_the_roles() -> None:
     assert (claims.undeclared(cluster, parts), warnings) == (["shop/left"], [])
 
 
+def test_the_claims_of_charts_are_saved_unless_they_are_dispensable() -> None:
+    def parts(cluster: Any, earlier: Any = ()) -> tuple[list[Part], list[str]]:
+        wishes = [settings.Claim("charts", "cache*", dispensable="a cache"), settings.Claim("charts", "logs", may_change=("*",))]
+        entries, warnings = task._entries(cluster, wishes, ROLES | {"backup": {"backups": earlier}}, ["charts", "amqp"])
+        return [part for part in declared(ROLES | {"backup": {"backups": entries}}) if not part.dispensable], warnings
+
+    found, warnings = parts(Cluster("charts/data-0", "charts/cache-0", "charts/logs", "amqp/jobs", "other/data"))
+    accepted = {part.claim: part.declared.get("may_change") for part in found}
+    assert (accepted, warnings) == ({"data-0": None, "logs": ["*"], "shop-data": None, "shop-tmp": None}, [])
+    later, [warning] = parts(Cluster("charts/logs"), [part.declared for part in found if part.role == "backup"])
+    assert (later, "charts/data-0" in warning) == (found, True)
+
+
 def test_a_lost_claim_stays_a_part() -> None:
     wish = {"namespace": "charts", "claim": "data-*"}
     before, _ = parts_with(Cluster("charts/data-0"), wish)

@@ -255,7 +255,9 @@ def test_a_teardown_leaves_out_no_data_and_can_be_repeated(shop: Shop) -> None:
     shutil.rmtree(Path(opened.location, "histories"))
     with pytest.raises(NotFound, match=r"nothing was removed.*lacks the backup chain of this cluster"):
         shop.run("backup_state", before="teardown")
-    assert "nothing was saved" in shop.run("backup_state").warnings[0]
+    with pytest.raises(NotFound, match=r"not all are in the backups.*lacks the backup chain"):
+        shop.run("backup_state")
+    assert "lacks the backup chain" in shop.run("backup_state", required=False).warnings[0]
     del shop.api.objects["/api/v1/namespaces/shop"]
     shutil.rmtree(opened.location)
     assert not shop.run("backup_state", before="teardown").changed, "an interrupted teardown goes on without the store"

@@ -9,9 +9,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import documented
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented, waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import region, task
 from support import aws
 from support.eks import Account
 from support.playbooks import ansible_playbook
@@ -72,8 +73,21 @@ def test_only_the_files_of_another_region_are_put_aside(tmp_path: Path) -> None:
     assert (tmp_path / "ledger.jsonl").exists()
 
 
+def test_no_run_provisions_while_the_region_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    def silent(*_: object) -> None:
+        raise Unreachable("no answer")
+
+    monkeypatch.setattr(region, "_note", silent)
+    given = Given.of({"settings": {}, "environment": "prod", "project_dir": "/"})
+    with pytest.raises(InvalidInput, match=r"unknown_region: \[prod\]"):
+        region.check(given, print, provisions=True)
+    region.check(given, print)
+    with waivers.applied({"unknown_region": ["prod"]}):
+        region.check(given, print, provisions=True)
+
+
 def test_a_run_in_the_region_that_was_left_is_refused(tmp_path: Path, account: aws.Aws) -> None:
-    assert step("check", tmp_path, LOST).warnings == [], "a first run has no bucket"
+    assert not step("check", tmp_path, LOST).changed, "a first run has no bucket"
     account.client("s3").create_bucket(Bucket="shop-backups", CreateBucketConfiguration={"LocationConstraint": STANDBY})
     step("check", tmp_path, LOST)
     assert [step("move", tmp_path, STANDBY).changed for _ in range(2)] == [True, False]

@@ -185,8 +185,8 @@ def test_the_earlier_shared_role_loses_its_rights_after_postgres_has_left(site: 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("namespace", "warnings"), [("shop", 1), ("tools", 0)])
-def test_named_credentials_beside_the_services_give_a_warning_once(site, account, namespace, warnings):
+@pytest.mark.parametrize("namespace", ["shop", "tools"])
+def test_a_claim_is_scheduled_with_named_credentials(site, account, namespace):
     others_bucket(account)
     (site.project / ".slipway/shop/secrets").mkdir(parents=True)
     (site.project / ".slipway/shop/secrets/saver").write_text(f"{aws.ACCESS_KEY}:{aws.SECRET_KEY}\n")
@@ -202,7 +202,7 @@ def test_named_credentials_beside_the_services_give_a_warning_once(site, account
         state = {"kubeconfig": site.option()["kubeconfig"], "namespace": "kube-system", "environment": "shop"}
         given = {"backups": site.option(), "state": state, "aws": {}, "results": {}, "services_namespace": "shop"}
         runs = [backup_jobs({"site": given, "namespace": "backup", "image": "restic"}, False, quiet) for _ in range(2)]
-    assert [sum("can delete all backups" in each for each in run.warnings) for run in runs] == [warnings, 0]
+    assert [(run.scheduled, run.warnings) for run in runs] == [([f"{namespace}-files"], [])] * 2
 
 
 @pytest.mark.parametrize("environment", ["dev", "a" * 39])
