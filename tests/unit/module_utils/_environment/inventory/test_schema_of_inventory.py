@@ -41,7 +41,7 @@ def test_the_shipped_inventories_are_strict_and_fit_the_schema_for_editors() -> 
     published = json.loads((CHECKOUT / "docs/inventory.schema.json").read_text())
     for file in CHECKOUT.glob("inventories/*/group_vars/*.yml"):
         assert not list(deviations(load_yaml(file), published)), file
-        assert file.name != "all.yml" or load_yaml(file)[STRICT] is True
+        assert STRICT not in load_yaml(file), "the default is strict, and spares a rollback"
     assert not list(deviations({"registry_port": "{{ port }}", "own": 1}, published))
     assert len(list(deviations({"registry_port": "x", "eks_nat": "two", "slipway_services": [{"source": "a", "replica": 1}]}, published))) == 3
 
