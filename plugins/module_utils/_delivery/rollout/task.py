@@ -188,8 +188,6 @@ def _release(world: World, request: releases.Request, revisions: Sequence[Revisi
     before = history.standing(revisions, beside)
     warnings = _check_queries(lambda: world.monitoring, before, wanted.manifests, params)
     strategies = begin.strategies(client, wanted, before, params["strategies"], params["word"] == "full", world.say)
-    if params["word"] != "full" and not world.cookie and any(each.compares and each.sticky for each in strategies):
-        raise InvalidInput(f"nothing was released: {sticky.UNABLE}")
     delivered = _deliver(client, request, world.say) if strategies else None
     state = begin.first_state(world, wanted, before, strategies) if strategies else None
     known = {r.number: r for r in revisions}
@@ -201,6 +199,8 @@ def _release(world: World, request: releases.Request, revisions: Sequence[Revisi
     if state and delivered:
         state = replace(state, baseline=_baseline(world, before, changes, revisions))
         migrating.prepare(client, wanted, request.forcing, world.say)
+        if not world.cookie and any(each.compares and each.sticky for each in strategies):
+            warnings.append(sticky.UNABLE)
         warnings += history.doubts([history.current(revisions), *history.pending(revisions)])
         delivered = replace(delivered, warnings=[*delivered.warnings, *warnings])
         return delivered, [*numbers, history.begin(*place, revisions, wanted.manifests, 0, state.dump(), request.author, beside).number]

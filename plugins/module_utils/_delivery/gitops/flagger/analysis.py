@@ -83,7 +83,7 @@ class Analysis:
         return [*(self._of_objectives() if self.place.gateway_measured else ()), *own]
 
     def losses(self) -> Iterator[str]:
-        """Name each setting that has no effect under Flagger, with the consequence."""
+        """Name each check that Flagger can't make."""
         strategy, place = self.strategy, self.place
         if not place.metrics_url:
             yield "Flagger can't judge a version, because there is no Prometheus for it (observability_profile)"
@@ -91,8 +91,12 @@ class Analysis:
             yield "Flagger can't judge a version, because this gateway has no metrics for it: write rollout.queries"
         if strategy.requests != REQUESTS:
             yield "Flagger ignores rollout.requests, so a step ends after its time, however few requests it had"
-        if self._sticky and not place.gateway_cookies:
-            yield "Flagger can't set this gateway's cookie, so users may get both versions: write rollout.sticky: false"
+
+    def differences(self) -> Iterator[str]:
+        if self.strategy.warm_up is not None:
+            yield "Flagger ignores rollout.warmUpSeconds, so the first requests of new pods count, too"
+        if self._sticky and not self.place.gateway_cookies:
+            yield "Flagger can't set this gateway's cookie for rollout.sticky, so a user may get both versions"
 
     @property
     def _sticky(self) -> bool:

@@ -102,8 +102,7 @@ class _Service:
                 yield LostGuard(self.name, SMOKE, f"{cause}, so it asks the old version")
 
     def differences(self) -> Iterator[str]:
-        if self._analysis.strategy.warm_up is not None:
-            yield "Flagger ignores rollout.warmUpSeconds, so the first requests of new pods count, too"
+        yield from self._analysis.differences()
         for route in (each for each in self._routes if each not in self._divided):
             yield f"a Canary has a single rule for all hosts, so the route {route['metadata']['name']} gets a new version only when its rollout has ended"
         for port in self._lost_ports:
