@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the texts in variables that come from ansible-vault: encrypted alone, with their file, or derived by a template."""
+"""Find the texts that come from ansible-vault: encrypted alone, with their file, or derived by a template."""
 
 from __future__ import annotations
 
@@ -8,16 +8,23 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import islice, product
+from pathlib import Path
 from typing import Any
 
 import jinja2
 from ansible.errors import AnsibleError
-from ansible_collections.slipway.platform.plugins.plugin_utils import _shown
+from ansible_collections.slipway.platform.plugins.plugin_utils import _habits, _shown
 
 _LOOKUPS = frozenset(("lookup", "query", "q"))
 _READ_ANY_VARIABLE = _LOOKUPS | {"vars", "hostvars"}
 _SHORTEST = 4  # a shorter text is part of most others
 _MOST_SPELLINGS = 1000
+_WRITTEN = (
+    *("slipway_services", "slipway_resources", "slipway_charts", "slipway_patches"),
+    *("release_services", "release_resources", "release_patches", "release_settings", "release_definitions"),
+    *("release_tree_charts", "release_tree_objects"),
+)
+"""The variables of the inventory and of the role release whose values reach the files."""
 
 
 @dataclass
@@ -62,7 +69,7 @@ class Tracer:
         return found
 
     def _of_template(self, template: str) -> Texts:
-        """If a template uses an encrypted value, each text in its result may be made of it, unless it is a plain input."""
+        """If a template uses an encrypted value, each of its texts may be made of it, except the plain inputs."""
         names, words, inputs = set(_shown.names_in(template) or ()), _constants(template), Texts()
         if "slipway" in names or any(word.startswith("slipway.platform.") for word in words):
             return inputs  # the model only repeats the inventory
@@ -110,6 +117,19 @@ class Tracer:
             return set(map(str, scalars(self.evaluate(value))))
         except AnsibleError:  # then no task has used it either
             return set()
+
+
+def written_to_files(variables: Mapping[str, Any], arguments: Mapping[str, Any], templar: Any) -> list[str]:
+    """Return the encrypted texts that a task ``manifest_tree`` could write."""
+    places = (".", *variables.get("ansible_search_path", ()))
+    folders = [Path(place, below) for place in places for below in ("", "files", "templates")]
+
+    def evaluate(value: Any) -> Any:
+        return templar.template(value)
+
+    tracer = Tracer(variables, evaluate, lambda word: any(_habits.is_encrypted(folder / word) for folder in folders))
+    found = {str(each) for each in scalars(arguments.get("charts")) if _shown.ciphertext(each)}
+    return sorted(found.union(*(tracer.of_variable(name).encrypted for name in _WRITTEN)))
 
 
 def scalars(value: Any) -> Iterator[Any]:

@@ -52,7 +52,7 @@ class Proof:
     def __init__(self, checkout: Path, folder: Path, say: Callable[[str], None], agree: Callable[[str], bool], play: Play | None = None) -> None:
         self.folder, self.say, self.agree = folder, say, agree
         self.state = folder / "state"  # the environment's own folder has, or will have, files of another account or of a rehearsal
-        self.variables: dict[str, Any] = {"slipway_state_dir": str(self.state)}
+        self.waivers: list[str] = []
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.play = play or (lambda name, arguments, environment, seconds: playbook.run(checkout, name, arguments, environment, folder / "tasks.json", seconds))
 
@@ -96,7 +96,8 @@ class Proof:
                 f"the cluster of {found.environment} is {found.cluster}, and a proof removes everything at its end; choose an environment that is not in use"
             )
         # The environment has no users, and no earlier one from which its services could come.
-        self.variables["slipway_waivers"] = {**found.waivers, "checkout_before_promotion": [found.environment]}
+        waived = {**found.waivers, "checkout_before_promotion": [found.environment]}
+        self.waivers = ["--extra-vars", json.dumps({"slipway_waivers": waived})]
         self.say("\n=== check")
         if self.play("site.yml", [*self._common(wanted), "--check"], os.environ, None).status:
             raise ProofError("site.yml would fail, so nothing was created; see the reason above")
@@ -104,7 +105,8 @@ class Proof:
 
     def _common(self, wanted: Wanted) -> list[str]:
         """Return the arguments of every playbook."""
-        return [f"--inventory={wanted.inventory}", "--extra-vars", json.dumps(self.variables)]
+        own_folder = json.dumps({"slipway_state_dir": str(self.state)})
+        return [f"--inventory={wanted.inventory}", "--extra-vars", own_folder, *self.waivers]
 
     def _hours(self, found: Found, wanted: Wanted) -> float:
         """Return the hours until the removal has to begin."""

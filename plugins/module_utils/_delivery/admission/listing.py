@@ -86,11 +86,9 @@ class Listing:
         new = [image for image in images_in(chain(*asked)) if image not in (old or ())]
         if old is not None:
             self._refuse_unsealed(manifests, back, old)
-        distrusted = self._distrusted(new, asked)
-        if old is None:  # it runs already, and without it neither new pods nor the way back could start
-            distrusted = {image: why for image, why in distrusted.items() if image not in images_in(running)}
-        self._refuse_distrusted(manifests, distrusted)
-        images = list(dict.fromkeys([*(old or ()), *(image for image in new if image not in distrusted), *self._helpers]))
+        # Without the images that run already, neither new pods nor the way back could start.
+        trusted = self._trusted(new, asked, manifests, images_in(running) if old is None else ())
+        images = list(dict.fromkeys([*(old or ()), *trusted, *self._helpers]))
         if old is None and not self._may_begin(client, images, bool(manifests)):
             return False
         needed = {*images_in([*running, *manifests]), *self._helpers}
@@ -113,12 +111,21 @@ class Listing:
                 f"{self._namespace} does not admit: {', '.join(images)}\n  {step}."
             )
 
-    def _refuse_distrusted(self, manifests: Sequence[Object], distrusted: Mapping[str, str]) -> None:
+    def _trusted(
+        self,
+        images: Sequence[str],
+        releases: Sequence[Sequence[Object]],
+        manifests: Sequence[Object],
+        exempt: Sequence[str],
+    ) -> list[str]:
+        """Return the images that may be listed. Raise ``Untrusted`` if the ``manifests`` need another."""
+        distrusted = self._distrusted([image for image in images if image not in exempt], releases)
         refused = "; ".join(f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted)
         if refused:
             rule = f"{self.state.environment} admits only images that a key of its policy has signed"
             step = "Promote a signed version, or build with such a key as promotion_builder."
             raise Untrusted(f"nothing was released, because {rule}: {refused}\n  {step}")
+        return [image for image in images if image not in distrusted]
 
     def _may_begin(self, client: Client, images: Sequence[str], is_release: bool) -> bool:
         """The first list must not stop the pods of others. It waits, unless a release depends on it."""

@@ -86,11 +86,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     context = context_of(params["site"], progress, with_store=False)
-    if written := _written(params):
-        revisions, known = written, None
-    else:
-        revisions = _revisions(context) if context.kubeconfig.is_file() else []
-        known = _known(context, params) if revisions else None
+    revisions, known = _earlier(context, params)
     wanted = save.migrating(revisions, params["release"], declared(context.results), known)
     if check_mode or not wanted:
         return Saved([], bool(wanted))
@@ -115,10 +111,13 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
     return Saved(list(map(_plain, points)), bool(points), "\n  ".join(lines))
 
 
-def _written(params: Mapping[str, Any]) -> list[history.Revision]:
-    """With GitOps, the files stand for the release that serves."""
+def _earlier(context: BackupContext, params: Mapping[str, Any]) -> tuple[list[history.Revision], Known | None]:
+    """Return the earlier releases and their migrations. With GitOps, the files stand for the release that serves."""
     manifests = folder.services_in(Path(params["tree"])) if params.get("tree") else []
-    return [history.Revision(0, history.DEPLOYED, "", tuple(manifests))] if manifests else []
+    if manifests:
+        return [history.Revision(0, history.DEPLOYED, "", tuple(manifests))], None
+    revisions = _revisions(context) if context.kubeconfig.is_file() else []
+    return revisions, _known(context, params) if revisions else None
 
 
 def _note_point(context: BackupContext, params: Mapping[str, Any], service: str, name: str) -> None:
