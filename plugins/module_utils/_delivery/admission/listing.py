@@ -167,7 +167,7 @@ class Listing:
         if not images or self.check or self.state.takes_any_checkout:
             return {}
         asked = self.state.rejections
-        if asked.rules is None:
+        if asked.rules is None or not self._asks_for_signatures(asked.rules):
             return {}
         policy_file = Path(self.state.scope["rejections"]["policy"])
         rules = asked.rules if asked.trust else policy.with_readable_keys(policy_file)
@@ -186,6 +186,11 @@ class Listing:
                 (verdict,) = bypass.apply([signatures.gate(wanted, candidate, facts, self.now)], bypass.read(rules.bypass, candidate, facts, self.now))
                 found |= {image: verdict.reason} if verdict.outcome != "allow" else {}
         return found
+
+    def _asks_for_signatures(self, rules: policy.Policy) -> bool:
+        """Gates decide about a promoted image. A checkout passes none, so it always needs a signature."""
+        is_checkout = self.state.scope["purpose"] != "promote" and not self.state.guarded
+        return is_checkout or rules.part(signatures.Signatures) is not None
 
     def _without_rights(self, client: Client, manifests: Sequence[Object], error: Denied) -> None:
         """Go on if the policy admits the release as it is, as in a rollback."""

@@ -280,3 +280,14 @@ def test_code_that_makes_pods_says_how_their_images_are_admitted():
     making = (path.relative_to(CORE).as_posix() for path in CORE.rglob("*.py") if re.search(r'"(initC|ephemeralC|c)ontainers": \[', path.read_text()))
     unknown = [name for name in making if not f"{name}/".startswith(tuple(f"{package}/" for package in STARTERS))]
     assert not unknown, f"{', '.join(unknown)}: an image beside the services belongs in HELPERS of admission/declaration.py; then add a line to STARTERS"
+
+
+@pytest.mark.slow
+def test_a_promotion_needs_a_signature_only_if_the_policy_asks_for_one(team):
+    team.policy()
+    team.promote()
+    assert admitted(team) == [1]
+    team.policy("{signatures: {by: [ci]}}")
+    team.edit(2)
+    with pytest.raises(Refused, match="has signed"):
+        team.promote()
