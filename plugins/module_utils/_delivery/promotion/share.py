@@ -176,7 +176,7 @@ class Shared:
                 f"Copy the file from a machine that has it to {self.path}",
                 line=merged.line,
             )
-        self.repairs.append(f"the ledger of {self.environment} lacked records that are attached to its images, and has them now: {_listed(others)}")
+        self.warnings.append(f"the ledger of {self.environment} lacked records that are attached to its images, and has them now: {_listed(others)}")
         return merged
 
     def _attached(self, wanted: Callable[[str], bool]) -> list[Record]:

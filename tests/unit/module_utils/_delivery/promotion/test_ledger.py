@@ -10,13 +10,14 @@ import threading
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import KeyFile
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
@@ -224,3 +225,11 @@ def test_a_run_that_holds_it_is_waited_for_and_then_named(path: Path) -> None:
         fcntl.flock(held, fcntl.LOCK_EX)
         with pytest.raises(Busy, match=f"locked for more than 10 s by process {os.getpid()} of .+, started 20"):
             ledger.append(path, [envelope(5)], TRUST, "prod", clock=lambda: float(next(ticks)), sleep=lambda _: None)
+
+
+def test_only_the_last_two_releases_of_a_service_are_recent() -> None:
+    promoted = ["shop v1", "shop v2", "mail v9", "shop v3", "shop v3"]
+    pairs = [each.split() for each in promoted]
+    records: Any = [SimpleNamespace(service=name, release={"version": tag}, digest=f"of {tag}") for name, tag in pairs]
+    recent = [tag for tag in ("v1", "v2", "v3", "v9") if way_back.is_recent(records, "shop", tag, f"of {tag}")]
+    assert (recent, way_back.is_recent(records, "shop", "v2", "another")) == (["v2", "v3"], False)

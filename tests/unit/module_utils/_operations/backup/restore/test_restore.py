@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -226,6 +227,20 @@ def test_only_a_pending_migration_gets_a_point_and_only_for_data_that_it_reaches
     assert [save.outran(two, "shop", MONDAY + timedelta(seconds=after)) for after in (0.5, 9)] == [True, False]
     back = [*two, Revision(3, "deployed", "", first, restores=1, created="2020-01-07T00:00:00Z")]
     assert [save.outran(back, "shop", datetime(2020, 1, day, 12, tzinfo=UTC)) for day in (5, 6)] == [False, False]
+
+
+def test_with_gitops_a_migration_that_the_files_lack_needs_a_restore_point(world, tmp_path):
+    def manifest(kind, name):
+        metadata = {"name": name, "labels": {"app.kubernetes.io/name": "shop"}}
+        pod = {"spec": {"volumes": [{"secret": {"secretName": "shop-db"}}]}}
+        return {"apiVersion": "v1", "kind": kind, "metadata": metadata, "spec": {"template": pod}}
+
+    written = [manifest("Deployment", "shop"), manifest("Job", "migrate-1")]
+    (tmp_path / "tree/shop").mkdir(parents=True)
+    (tmp_path / "tree/shop/all.yaml").write_text("\n---\n".join(map(json.dumps, written)))
+    for job, is_due in (("migrate-1", False), ("migrate-2", True)):
+        params = {"site": world.site, "release": [written[0], manifest("Job", job)], "tree": str(tmp_path / "tree")}
+        assert task.backup_save(params, True, print).changed == is_due
 
 
 def test_the_proof_of_a_migration_goes_before_the_data(world):
