@@ -87,6 +87,7 @@ def test_a_new_project_hears_of_everything_in_its_first_run(project: Path, crede
         "slipway_domain is in example.com",
         "slipway_backups.recipients is empty",
         "slipway_backups.store.account is the example account 777788889999",
+        "slipway_backups.registry.host is in the example account 777788889999",
         "promotion_from has the example account 111122223333",
         "the key alias/slipway-prod can't sign",
         "signing keys that do not exist (ci, stage, prod, alice, bob, carol)",
@@ -344,7 +345,7 @@ def test_a_wrong_type_does_not_end_the_check(account: simulated.Aws, tmp_path: P
 @pytest.mark.parametrize("file", ["prod/group_vars/all.yml", "nonprod.yml"])
 def test_each_marked_line_has_a_check(file: str) -> None:
     marked = re.findall(r"^[# ]*(\w+): .*# fill in", (CHECKOUT / "inventories" / file).read_text(), re.MULTILINE)
-    assert set(marked) <= {"account", "profile", "recipients", "observability_receivers", *USED_BY, *NEVER_NEEDED}
+    assert set(marked) <= {"account", "host", "profile", "recipients", "observability_receivers", *USED_BY, *NEVER_NEEDED}
 
 
 @pytest.mark.parametrize(

@@ -55,9 +55,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
     store = params["store_namespace"]
     known = read(client, namespace=store).store if client else {}
     wanted = [Instance(**each) for each in params["instances"]]
-    changes = _changes_of_class(servers, wanted, known)
-    for line in changes.values():
-        progress(line)
+    changes = _changes_of_class(servers, wanted, known, progress)
     # An id contains the class. Without its old id, a server that changes its class takes along all services that share it.
     free = {name: replace(known[name], labels={key: text for key, text in known[name].labels.items() if key != ID}) for name in changes}
     used, warnings = shared(wanted, {**known, **free}, servers.secret_type)
@@ -94,9 +92,9 @@ def _forget_migrations(client: Client, servers: Servers, users: Mapping[Instance
         migrations.forget(client, user.namespace, [user.service])
 
 
-def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mapping[str, Stored]) -> dict[str, str]:
-    """Describe each server that exists with another class, by its name. Refuse an unknown class, and to leave data behind."""
-    found = {}
+def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mapping[str, Stored], progress: Progress) -> list[str]:
+    """Return the servers that exist with another class. Refuse an unknown class, and to leave data behind."""
+    found = []
     for each in wanted:
         if each.resource_class and each.resource_class not in servers.classes:
             raise InvalidInput(f"{each.name}: {servers.type} has no class `{each.resource_class}`; it has {', '.join(servers.classes) or 'none'}")
@@ -104,9 +102,10 @@ def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mappi
         if stored and stored.type == servers.secret_type and (old := Instance.of(stored)).resource_class != each.resource_class:
             fate = f"stays on the volume {servers.namespace}/{each.name}, unused" if servers.like(old).storage else "is lost"
             change = f"its class changes to {each.resource_class or 'default'}, so an empty server replaces the old one"
-            found[each.name] = f"{each.name}: {change}, whose content {fate}"
             if servers.like(old).storage:
                 waivers.of_task().require(CLASS_CHANGE, each.name, change, f"write the class {old.resource_class} again")
+            progress(f"{each.name}: {change}, whose content {fate}")
+            found.append(each.name)
     return found
 
 

@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.hist
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import parts
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Item, Kept, Point
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.kind import Rds
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save, services, task
 from support import kube_api
 
@@ -253,3 +254,20 @@ def test_the_proof_of_a_migration_goes_before_the_data(world):
     with pytest.raises(Killed):
         world.call("backup_copy", name=copy, step="swap")
     assert [path.rpartition("/")[2] for path in world.api.objects if "/jobs/" in path] == ["blog"]
+
+
+def test_the_old_data_of_a_load_returns_like_that_of_a_restore(world):
+    world.site["results"] = {"postgres_result": {"backups": [PARTS[0] | {"database": "shop_db"}, PARTS[3]]}}
+    name = "old200106000000"
+    world.rows["shop-db", name] = 4
+    assert f"kept as {name}" in world.call("backup_copy", name=name, database="shop_db", step="record").lines[0]
+    world.bring(to=name)
+    assert (world.rows["shop-db", ""], world.rows["blog-db", ""]) == (4, 7)
+
+
+def test_a_teardown_dumps_rds_although_its_wal_would_do_for_a_release(monkeypatch):
+    monkeypatch.setattr(Rds, "_dump", lambda self, part, name: Point(part.name, MONDAY, name, "a dump"))
+    results = {"postgres": {"instance_arn": "arn:db:shop", "psql": {"namespace": "postgres"}}}
+    context = parts.BackupContext("prod", None, results, None, print)
+    [point] = save.save(context, [parts.Part("shop-db", "rds")], "teardown", quick=True, last=True)
+    assert point.id == "a dump"
