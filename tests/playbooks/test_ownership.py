@@ -221,11 +221,14 @@ def test_what_roles_of_an_earlier_commit_made_without_tags_stays_ours(prod: Envi
         done = ansible_playbook(*HERE, play, extra=given, environ=environ, meanwhile=lambda: prod.aws.clock.advance(60))
         assert done.returncode == 0, done.stdout
         if checkout == earlier:
-            # Nothing tells an untagged secret from another team's, so it has to be adopted.
+            # Nothing tells an untagged secret or association from another team's, so they have to be adopted.
             refused = ansible_playbook(*HERE, play, extra=given, environ=prod.aws.environ)
             assert "the secret shop/session in eu-central-1 was not created by Slipway" in said(refused)
             adopted = [{"Key": "slipway:managed", "Value": "true"}]
             prod.aws.client("secretsmanager").tag_resource(SecretId="shop/session", Tags=adopted)
+            eks = prod.aws.client("eks")
+            [association] = eks.list_pod_identity_associations(clusterName=company.cluster)["associations"]
+            eks.tag_resource(resourceArn=association["associationArn"], tags={"slipway:managed": "true"})
     assert {operation for operation in prod.writes if "Tag" not in operation} <= {"PutLifecyclePolicy"}
     assert "TagRole" in prod.writes, "the earlier commit has set no tags"
 
