@@ -315,4 +315,6 @@ def test_a_cluster_that_pulls_gets_a_promotion_as_files(accounts: Accounts) -> N
         assert (status, "changed=0 " in shown) == (0, True), shown
         status, shown = production.run("playbooks/rollback.yml", "-e", pulls)
         assert (status, "uses GitOps (slipway_tree)" in shown) == (2, True), shown
-        assert [line for line in kube.writes() if "/namespaces/kube-system/" not in line] == [], "only the Lease and the documents"
+        allowed = r"/namespaces/kube-system/|admission|/namespaces/hello\?"
+        others = [line for line in kube.writes() if not re.search(allowed, line)]
+        assert others == [], "only the Lease, the documents, and the list of admitted images with its namespace"

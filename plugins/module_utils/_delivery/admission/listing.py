@@ -51,7 +51,7 @@ class Listing:
             return False
         if state.store is None:
             if self.setting["enabled"] and manifests and not self.check:
-                raise Unreachable(f"nothing was written, because the cluster would refuse images that it was not told of: {state.unknown}")
+                self._without_cluster()
             return False
         if not self.setting["enabled"]:
             return admission.remove(state.store.client, self._namespace, self.check, self.progress)
@@ -73,12 +73,25 @@ class Listing:
     def _helpers(self) -> list[str]:
         return list(self.setting["images"]) if self.setting else []
 
+    @property
+    def _is_rollback(self) -> bool:
+        """Whether this is a rollback to a version. It must not wait for admission to begin, or for the cluster."""
+        return bool((self.state.scope.get("promotion") or {}).get("rollback"))
+
+    def _without_cluster(self) -> None:
+        why = self.state.unknown
+        if not self._is_rollback:
+            cause = "the cluster would refuse images that it was not told of"
+            raise Unreachable(f"nothing was written, because {cause}: {why}")
+        kept = f"it admits only the last {history.KEEP} digests of each image"
+        self.warnings.append(f"the cluster gives no answer, and {kept}; if it refuses these, run this again: {why}")
+
     def _ensure(self, client: Client, manifests: Sequence[Object], back: history.Revision | None) -> bool:
         state, old = self.state, admission.listed(client, self._namespace)
         running = [*state.present, *(each for revision in history.pending(state.revisions) for each in revision.manifests)]
         kept = [each.manifests for each in state.revisions if each.status in (history.DEPLOYED, history.SUPERSEDED)]
         if old is None:
-            if back or not (manifests or state.present):
+            if back or self._is_rollback or not (manifests or state.present):
                 return False
             admission.check_served(client)
         # Only the first list takes images from the history or the tree, which others can write, too.

@@ -7,8 +7,10 @@ import random
 import re
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import error_texts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import declaration as setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import listing
@@ -291,3 +293,15 @@ def test_a_promotion_needs_a_signature_only_if_the_policy_asks_for_one(team):
     team.edit(2)
     with pytest.raises(Refused, match="has signed"):
         team.promote()
+
+
+def test_with_gitops_only_a_rollback_goes_on_without_the_cluster():
+    def listed(rollback):
+        scope = {"purpose": "promote", "promotion": {"rollback": rollback}}
+        state = SimpleNamespace(store=None, unknown="it is down", scope=scope)
+        made = listing.Listing(state, {"enabled": True, "images": []}, None, False, print)
+        return made.before([{"kind": "Deployment"}]), len(made.warnings)
+
+    assert listed(rollback=True) == (False, 1)
+    with pytest.raises(Unreachable, match="nothing was written"):
+        listed(rollback=False)
