@@ -187,13 +187,16 @@ class Listing:
         built = {image for release in releases for image in built_images(release).values()}
         if foreign := [image for image in images if image not in built and image not in self._helpers]:
             self.progress(f"admitted by digest, unsigned, since no service builds them: {', '.join(foreign)}")
+        return self._unsigned([image for image in images if image in built], rules)
+
+    def _unsigned(self, images: Sequence[str], rules: policy.Policy) -> dict[str, str]:
         if not rules.keys:
-            return {image: "no public key of the policy can be read" for image in images if image in built}
-        trust = Trust.from_files(rules.keys)
+            return dict.fromkeys(images, "no public key of the policy can be read")
+        asked, trust = self.state.rejections, Trust.from_files(rules.keys)
         wanted = rules.part(signatures.Signatures) or signatures.Signatures(frozenset(rules.keys) - rules.people, 1)
         found: dict[str, str] = {}
         with asked.connect() as connect:
-            for image in (each for each in images if each in built):
+            for image in images:
                 candidate, named = asked.candidate(image), Reference.parse(image)
                 facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules).facts
                 (verdict,) = bypass.apply([signatures.gate(wanted, candidate, facts, self.now)], bypass.read(rules.bypass, candidate, facts, self.now))
