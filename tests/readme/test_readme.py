@@ -15,6 +15,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
+from support import default_backups
 from support.documents import sections, transcript
 from support.shell import Shell, clone_checkout, shows, with_own_home
 
@@ -49,6 +50,7 @@ def copy_the_checkout() -> None:
     if (COPY / ".slipway/local/kubeconfig").exists():
         pytest.fail(f"the cluster of an earlier run stands; remove it: pytest {__file__} -k removal")
     shutil.rmtree(PLACE, ignore_errors=True)
+    default_backups.remove(COPY)
     PLACE.mkdir(mode=0o700)
     (PLACE / "home").mkdir()
     clone_checkout(PLACE)
@@ -86,3 +88,4 @@ def test_removal() -> None:
         types("make local-down", [])
     assert not (COPY / ".slipway/local/kubeconfig").exists()
     shutil.rmtree(PLACE, ignore_errors=True)
+    default_backups.remove(COPY)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 from unittest.mock import patch
 
@@ -30,6 +31,8 @@ def fill(clone, home):
 
 def remove(clone, home):
     _play(clone, home, "playbooks/teardown.yml", "-e", "save=false")
+    for backups in (DATA_HOME / "slipway-backups", clone / ".slipway-backups"):  # the guest begins without any
+        shutil.rmtree(backups, ignore_errors=True)
 
 
 def _play(clone, home, *arguments):
