@@ -46,7 +46,10 @@ __ingress_reference: >-
   {{ __ingress_traefik.reference | default('') or __ingress_image.images.gateway.reference | default('')
      or ingress_registry.host ~ '/slipway/gateway:unknown' }}
 
-__ingress_longest: "{{ ingress_backend_timeout and ([ingress_backend_timeout] + ingress_routes | map(attribute='seconds', default=0) | list) | max }}"
+# Traefik's own limit on the wait for a response would end gRPC streams that begin with a silence. Without it, the plugin limits each route.
+__ingress_longest: >-
+  {{ 0 if ingress_routes | map(attribute='grpc', default=false) is any
+     else ingress_backend_timeout and ([ingress_backend_timeout] + ingress_routes | map(attribute='seconds', default=0) | list) | max }}
 __ingress_plugin:
   limits.go: "{{ lookup('ansible.builtin.file', 'limits/limits.go') }}"
   .traefik.yml: "{displayName: limits, type: middleware, import: slipway/limits, summary: Limits of routes, testData: {}}"

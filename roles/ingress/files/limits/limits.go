@@ -81,7 +81,7 @@ func serve(config *Config, next http.Handler, w http.ResponseWriter, r *http.Req
 			return
 		}
 	}
-	if route.Seconds == 0 || (route.Seconds == config.Longest && !route.Grpc) { // Traefik's own limit does not hold for h2c
+	if route.Seconds == 0 || route.Seconds == config.Longest {
 		next.ServeHTTP(w, r)
 		return
 	}
