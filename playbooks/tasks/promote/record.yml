@@ -20,21 +20,8 @@
   ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/unused.yml"
 
 - name: Ensure the backups of what the version has added
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/backup.yml"
-  when: __course.provisions and slipway.conditions.has_backups
-
-- name: Name the new volumes that have no backups yet
-  ansible.builtin.debug:
-    msg: "no CronJob saves {{ __unsaved | join(', ') }} yet: run `site.yml --tags backup`, or promote with -e provision=true"
-  vars:
-    __unsaved: "{{ lookup('slipway.platform.promotion', 'ending').unsaved }}"
-  when: __unsaved | length > 0
-
-- name: Save the result of that role
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
-  vars:
-    slipway_results: [backup_result]
-  when: __course.provisions and slipway.backups | length > 0
+  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/promote/backups.yml"
+  when: (__course.provisions and slipway.conditions.has_backups) or lookup('slipway.platform.promotion', 'ending').unsaved | length > 0
 
 - name: Name the data that no service uses
   ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/unused_data.yml"
