@@ -62,9 +62,6 @@ slipway_sleep:
   allowed: true
   # awake: {days: [mon-fri], from: "07:00", to: "19:00", zone: Europe/Berlin}
 
-# A pod is evicted if it stores more on its node than this for the logs of each container, plus the sizes of its temporary folders.
-release_log_storage: 1Gi
-
 ansible_python_interpreter: "{{ ansible_playbook_python }}"
 slipway_project_dir: "{{ inventory_dir | realpath | dirname | dirname }}"
 slipway_state_dir: "{{ slipway_project_dir }}/.slipway/{{ slipway_environment }}"

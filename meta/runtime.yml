@@ -56,6 +56,7 @@ action_groups:
     - k8s_apply
     - kind_certificates
     - kind_cluster
+    - network_policy_info
     - observability_cluster_info
     - one_off
     - operator_image_info

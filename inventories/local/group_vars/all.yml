@@ -44,9 +44,6 @@ ingress_http_port: 8080
 ingress_https_port: 8443
 kind_api_port: 16443
 
-# A pod is evicted if it stores more on its node than this for the logs of each container, plus the sizes of its temporary folders.
-release_log_storage: 1Gi
-
 ansible_python_interpreter: "{{ ansible_playbook_python }}"
 slipway_project_dir: "{{ inventory_dir | realpath | dirname | dirname }}"
 slipway_state_dir: "{{ slipway_project_dir }}/.slipway/{{ slipway_environment }}"

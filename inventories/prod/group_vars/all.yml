@@ -89,9 +89,6 @@ observability_receivers: [] # fill in: who gets the alarms, such as [{name: on-c
 # The hosted zone of slipway_domain. The domain's owner has to delegate it once. The load balancer costs about $20 a month.
 ingress_aws: {zone: example.com}
 
-# A pod is evicted if it stores more on its node than this for the logs of each container, plus the sizes of its temporary folders.
-release_log_storage: 1Gi
-
 ansible_python_interpreter: "{{ ansible_playbook_python }}"
 slipway_project_dir: "{{ inventory_dir | realpath | dirname | dirname }}"
 slipway_state_dir: "{{ slipway_project_dir }}/.slipway/{{ slipway_environment }}"

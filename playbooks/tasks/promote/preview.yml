@@ -32,7 +32,7 @@
     imported: "{{ release_imported }}"
     resources: "{{ slipway_resources | default([]) }}"
     settings: >-
-      {{ {'domain': slipway.domain, 'quota': release_quota | default({}), 'log_storage': release_log_storage | default('')}
+      {{ {'domain': slipway.domain, 'quota': release_quota | default({}), 'log_storage': release_log_storage | default('1Gi')}
          | combine(release_settings | default({})) }}
     patches: "{{ slipway.patches.services }}"
     stand_ins: true

@@ -50,6 +50,6 @@ release_quota:
   pods: "50"
   requests.cpu: "4"
   requests.memory: 4Gi
-release_log_storage: ""
+release_log_storage: 1Gi
 release_timeout: 300
 release_force: false

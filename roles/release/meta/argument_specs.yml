@@ -272,7 +272,7 @@ argument_specs:
           Room on the node's disk for the logs of a container, such as V(1Gi). Its limit of C(ephemeral-storage) is this plus the sizes of its pod's temporary
           folders. If empty, there is no such limit.
         type: str
-        default: ""
+        default: 1Gi
       release_timeout:
         description: Time limit for the release to become ready, in seconds.
         type: int

@@ -48,6 +48,11 @@ def _written_empty(names: Iterable[str], value: Value) -> frozenset[str]:
     return frozenset(name for name in names if value(name) == "")
 
 
+def _effective(name: str, value: Value) -> Any:
+    """The default of the backups depends on the cluster."""
+    return backups.effective(value(name), value("cluster_provider")) if name == "slipway_backups" else value(name)
+
+
 def _text_of(name: str, given: object) -> str:
     return in_full(given) if name in _PATHS else str(given)
 
@@ -137,13 +142,10 @@ class Settings:
 
     @classmethod
     def read(cls, value: Value) -> Settings:
-        known: dict[str, Any] = {}
+        known: dict[str, Any] = {"backups_off": backups.is_off(value("slipway_backups"))}
         unset, mistyped = set(), []
         for name, default in DEFAULTS.items():
-            given = value(name)
-            if name == "slipway_backups":
-                known["backups_off"] = backups.is_off(given)
-                given = backups.effective(given, value("cluster_provider"))
+            given = _effective(name, value)
             if given is None or given == "":
                 unset.add(name)
             elif name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):

@@ -84,8 +84,6 @@ AWS:
     step: >-
       [Raise `eks_version`](../environments/aws.md#upgrade-kubernetes-on-eks) before 27 March 2027, when the standard
       support of 1.35 ends.
-  - sign: you run the inventories in a clone of Slipway, and your cluster has a lower version than they name
-    step: Write the cluster's version as `eks_version`, or the next deploy upgrades it.
   - sign: the values of a chart select the node pool `system`
     step: Remove these selectors before you deploy, because that pool is removed on EKS Auto Mode.
   - sign: an inventory sets `postgres_name`, and `requirements.txt` lacked `hvac`
@@ -133,10 +131,6 @@ Services:
     step: "Write `sticky: false` in its rollout."
   - sign: a script or pipeline runs `verify` in production
     step: Add `--no-rollout`, unless it should replace the pods under load.
-  - sign: a run lists connections that network policies would refuse
-    step: >-
-      Name those that you need in [`egress`](../services/score.md#call-addresses-outside-the-cluster), and then set
-      `kind_network_policy: enforced`.
   - sign: a patch in `slipway_patches` has a list such as `httpHeaders`, `matchExpressions` or `dnsConfig.options`
     step: >-
       Write all items that the list should have. A patch replaces each list that
@@ -207,27 +201,11 @@ Your own tasks:
     step: Give it the options `existing` and `released`.
 
 Features that new projects have:
-  - sign: an inventory has no `slipway_backups`
-    when: [{files: inventories/**/*.yml, lacks: "slipway_backups:"}]
-    step: Set `slipway_backups` for [backups](../operate/backups.md). PostgreSQL restarts once.
-  - sign: an inventory has no `slipway_admission`
-    when: [{files: inventories/**/*.yml, lacks: "slipway_admission:"}]
-    step: >-
-      Set `slipway_admission: {enabled: true}` to
-      [admit only released images](../deliver/supply-chain.md#admit-only-released-images).
   - sign: an inventory has no `slipway_sleep`
     step: "Set `slipway_sleep: {allowed: true}` to [stop an idle environment](../operate/costs.md#sleep-and-wake)."
-  - sign: an inventory has no `release_log_storage`
-    step: "Set `release_log_storage: 1Gi` to limit each service's disk use. Services roll once, and migrations run again."
   - sign: "`local` has no `slipway_follow_links_in`"
     when: [{files: inventories/local/**/*.yml, lacks: "slipway_follow_links_in:"}, *no_hpack]
     step: "Add `slipway_follow_links_in: [local]` to the inventory of `local`, so that releases compare linked pages, too."
-  - sign: prod's `policy.yml` has no gate `tried`
-    when: [{files: inventories/*/policy.yml, has: "approvals:"}, {files: inventories/*/policy.yml, lacks: "tried:"}]
-    step: >-
-      Add `tried: {by: [prod]}` to prod's gates, to
-      [try migrations on a copy of its data](../deliver/policy.md#try-the-candidate-on-a-copy-of-the-data). Waiting plans
-      then need new approvals.
   - sign: prod's `policy.yml` has no gate for vulnerabilities or drills
     step: "Add `{type: scanned}` and `restored` to [its gates](../deliver/policy.md)."
   - sign: an inventory has no `registry_cleanup`
