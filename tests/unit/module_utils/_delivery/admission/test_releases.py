@@ -57,6 +57,7 @@ class Place:
         shutil.rmtree(self.folder / "state", ignore_errors=True)
         self.warnings, items = [], list(self.world.items.values())
         found = self.module("serving_info", store=self.store, scope=scope, services=items)
+        self.notes = found["notes"]
         return found, Environment(Settings(slipway_services=items), Results({}), {}, found).services
 
     def release(self, scope, services, images, imported):
@@ -296,7 +297,7 @@ def test_a_promotion_stands_until_the_description_changes(world, stage, prod):
 def test_a_service_without_a_build_comes_from_the_checkout_with_a_warning(world, prod):
     world.edit(7, "mail")
     prod.promote("v1.0.0", "v1.0.0-rc.1")
-    assert (prod.runs()["mail"], "the checkout's score.yaml of mail is used" in prod.warnings[1]) == ((7, 7), True)
+    assert (prod.runs()["mail"], "the checkout's score.yaml of mail" in prod.notes[0]) == ((7, 7), True)
 
 
 # -- the way back
