@@ -42,9 +42,7 @@ def select(rendering: Rendering, setting: Setting, files: Mapping[str, bytes], v
     kept = [each for each in wanted if _is_known(each, setting)]
     again = [_in_todays_version(each) for each in rendering.again]
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
-    services = {setting.service} | {each.name for each in found if _leads_to(each, kept)}
-    with_pods = {each.name for each in found if each.kind == "Service" and any(pods.belongs(each, other) for other in found if pods.template(other))}
-    traffic = advice.Traffic(services, ingress_rules.all_rules(found), with_pods)
+    traffic = _traffic(found, kept, setting)
     findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
     findings += _of_omitted([each for each in found if each not in kept], wanted, setting, files, traffic)
     sound = []
@@ -55,6 +53,14 @@ def select(rendering: Rendering, setting: Setting, files: Mapping[str, bytes], v
     supply = _supply(found, kept, setting, variables)
     findings += [fault for each in kept if each.kind in pods.WORKLOADS for fault in pods.check(each, setting, supply)]
     return Selection(kept, sound, [each for each in found if each not in kept], findings)
+
+
+def _traffic(found: Sequence[Found], kept: Sequence[Found], setting: Setting) -> advice.Traffic:
+    own = {setting.service} | {each.name for each in found if _leads_to(each, kept)}
+    workloads = [each for each in found if pods.template(each)]
+    services = [each for each in found if each.kind == "Service"]
+    with_pods = {each.name for each in services if any(pods.belongs(each, workload) for workload in workloads)}
+    return advice.Traffic(own, ingress_rules.all_rules(found), with_pods)
 
 
 def _of_omitted(

@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
     validate,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.provided import parse
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.provided import Provided, parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Workload
 
 
@@ -104,15 +104,23 @@ def render_request(request: Request) -> Rendered:
     definitions, meshed = render.render_all(found, settings, request.namespace_objects), mesh.Mesh.of(request.mesh)
     definitions = mesh.enclose(definitions, request.namespace, meshed) if meshed else definitions
     warnings += [*patches.warnings(settings.patches, definitions), *idle_patches]
-    of_mesh = mesh.warnings((request.existing or {}).get("tree"), meshed)
-    warnings += [dangers.of_inventory(text, declaration.MESH_AT_ONCE, request.environment) for text in of_mesh]
+    warnings += _warnings(request, found, meshed)
+    warnings += [] if request.restoring else _dangers_of_files(found, provided, warnings)
     strategies = [each for each in map(rollout.strategy, found) if each]
-    warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
-    warnings += [text for context in found for text in rollout.warnings(context)]
-    # score_info shows the other warnings about the files. The role release also runs without it.
-    of_files = [each for each in service_info.all_warnings(found, provided) if isinstance(each, dangers.Dangerous)]
-    warnings += [] if request.restoring else [each for each in of_files if each not in warnings]
     return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))
+
+
+def _warnings(request: Request, found: Sequence[Context], meshed: mesh.Mesh | None) -> list[str]:
+    of_mesh = mesh.warnings((request.existing or {}).get("tree"), meshed)
+    warnings: list[str] = [dangers.of_inventory(text, declaration.MESH_AT_ONCE, request.environment) for text in of_mesh]
+    warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
+    return warnings + [text for context in found for text in rollout.warnings(context)]
+
+
+def _dangers_of_files(found: Sequence[Context], provided: Sequence[Provided], known: Sequence[str]) -> list[str]:
+    """score_info shows the other warnings about the files. The role release also runs without it."""
+    warnings = service_info.all_warnings(found, provided)
+    return [each for each in warnings if isinstance(each, dangers.Dangerous) and each not in known]
 
 
 def _settings(request: Request) -> tuple[inputs.Settings, list[str]]:

@@ -248,7 +248,7 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
             draft.ask(each.file, each.title, f"is omitted: {about[0].message}")
     _drop_idle_files(draft, found, key)
     findings = _findings(draft)
-    _offer_waiver(draft, [name for each in findings if each.danger == DROPPED_GUARD.name for name in each.waivable])
+    _offer_waiver(draft, findings)
     for finding in findings:
         if finding.refuses or (finding.file and finding.subject.partition("/")[0] not in ingress_rules.KINDS):
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
@@ -258,9 +258,10 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
         del key["omit"]
 
 
-def _offer_waiver(draft: Draft, guards: Sequence[str]) -> None:
+def _offer_waiver(draft: Draft, findings: Sequence[Finding]) -> None:
     """The answer that anyone may reach the service must also waive the guards that its routes lack."""
-    waiver = lines((*SLIPWAY, "waivers", DROPPED_GUARD.name), sorted(set(guards)))
+    guards = {name for each in findings if each.danger == DROPPED_GUARD.name for name in each.waivable}
+    waiver = lines((*SLIPWAY, "waivers", DROPPED_GUARD.name), sorted(guards))
     for place, asked in enumerate(draft.questions):
         if guards and asked.text == exposure.question(draft):
             answers = [replace(each, lines={**each.lines, **waiver}) if each.text.startswith("Yes") else each for each in asked.answers]

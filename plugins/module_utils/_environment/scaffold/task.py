@@ -125,23 +125,29 @@ def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: 
             (folder / path).unlink()
         write(folder, [file for file in planned.written if file.path == lock.PATH])
     after = {each.path: each.text for each in planned.written}
-    for path, text in planned.before.items():
-        if path.removesuffix(upgrade.PROPOSED) not in planned.conflicts:
-            progress(f"{path}: {'obsolete' if path not in after else 'outdated' if text else 'missing'}")
-    for path in planned.conflicts:
-        progress(f"{path}: stays as it is, since your changes conflict with Slipway's")
-    for line in upgrade.notes(planned):
+    for line in _outcome(planned, check_mode):
         progress(line)
-    counted = f"{len(planned.before)} files"
-    done = Foretold(f"{counted} would be upgraded") if check_mode else f"{counted} are upgraded"
-    if not planned.conflicts:
-        progress(done if planned.before else "all generated files and pins are current")
     for line in (*(() if pin else pins.UNKNOWN), *(["Next:"] if steps else []), *(f"  {each}" for each in steps)):
         progress(line)
     shown = [diff(File(path, after.get(path, ""))) | {"before": text} for path, text in planned.before.items()]
     if not check_mode:
         upgrade.refuse_conflicts(planned, changed=bool(planned.before), steps=steps)
     return Result(str(folder), list(planned.before), planned.foreign, shown, steps)
+
+
+def _outcome(planned: upgrade.Plan, check_mode: bool) -> Iterator[str]:
+    """Yield a line about each file, and one about the whole."""
+    written = {each.path for each in planned.written}
+    for path, text in planned.before.items():
+        if path.removesuffix(upgrade.PROPOSED) not in planned.conflicts:
+            yield f"{path}: {'obsolete' if path not in written else 'outdated' if text else 'missing'}"
+    for path in planned.conflicts:
+        yield f"{path}: stays as it is, since your changes conflict with Slipway's"
+    yield from upgrade.notes(planned)
+    counted = f"{len(planned.before)} files"
+    done = Foretold(f"{counted} would be upgraded") if check_mode else f"{counted} are upgraded"
+    if not planned.conflicts:
+        yield done if planned.before else "all generated files and pins are current"
 
 
 def _chosen(whole: list[File], kind: str, folder: Path, params: Mapping[str, Any]) -> list[File]:

@@ -155,12 +155,16 @@ def _entries(
     for namespace in of_charts:
         present = {each["metadata"]["name"] for each in claims.lasting(client, namespace)}
         wish = Claim(namespace, "*")
-        others = [part.claim for part in roles if part.namespace == namespace]
-        others += [each.claim for each in wishes if each.namespace == namespace]
-        names = [name for name in _fitting(wish, present, saved) if not any(fnmatchcase(name, each) for each in others)]
+        names = _unnamed(namespace, _fitting(wish, present, saved), [*roles, *wishes])
         warnings += [_GONE.format(f"{namespace}/{name}") for name in names if name not in present]
         found |= {(namespace, entry["claim"]): entry for entry in _of(wish, names)}
     return list(found.values()), warnings
+
+
+def _unnamed(namespace: str, names: Sequence[str], known: Sequence[Part | Claim]) -> list[str]:
+    """Return the claims that no role declares and no wish names."""
+    patterns = [each.claim for each in known if each.namespace == namespace]
+    return [name for name in names if not any(fnmatchcase(name, pattern) for pattern in patterns)]
 
 
 def _fitting(wish: Claim, present: set[str], parts: Sequence[Part]) -> list[str]:
