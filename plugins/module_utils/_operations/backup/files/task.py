@@ -153,18 +153,20 @@ def _entries(
         for entry in _of(wish, [*names, wish.claim] if wish.dispensable or "*" not in wish.claim else names):
             found.setdefault((wish.namespace, entry["claim"]), entry)
     for namespace in of_charts:
-        present = {each["metadata"]["name"] for each in claims.lasting(client, namespace)}
-        wish = Claim(namespace, "*")
-        names = _unnamed(namespace, _fitting(wish, present, saved), [*roles, *wishes])
-        warnings += [_GONE.format(f"{namespace}/{name}") for name in names if name not in present]
-        found |= {(namespace, entry["claim"]): entry for entry in _of(wish, names)}
+        entries, gone = _of_charts(client, namespace, saved, [*roles, *wishes])
+        found |= {(namespace, entry["claim"]): entry for entry in entries}
+        warnings += gone
     return list(found.values()), warnings
 
 
-def _unnamed(namespace: str, names: Sequence[str], known: Sequence[Part | Claim]) -> list[str]:
-    """Return the claims that no role declares and no wish names."""
+def _of_charts(client: Client, namespace: str, saved: Sequence[Part], known: Sequence[Part | Claim]) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return an entry for each claim that no role declares and no wish names, and a warning for each that is gone."""
+    present = {each["metadata"]["name"] for each in claims.lasting(client, namespace)}
+    wish = Claim(namespace, "*")
     patterns = [each.claim for each in known if each.namespace == namespace]
-    return [name for name in names if not any(fnmatchcase(name, pattern) for pattern in patterns)]
+    names = [name for name in _fitting(wish, present, saved) if not any(fnmatchcase(name, each) for each in patterns)]
+    gone = [_GONE.format(f"{namespace}/{name}") for name in names if name not in present]
+    return list(_of(wish, names)), gone
 
 
 def _fitting(wish: Claim, present: set[str], parts: Sequence[Part]) -> list[str]:
