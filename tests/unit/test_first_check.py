@@ -332,7 +332,8 @@ def test_keys_that_exist_pass(account: simulated.Aws, tmp_path: Path) -> None:
 def test_an_environment_that_exists_costs_one_lookup(account: simulated.Aws, tmp_path: Path) -> None:
     (tmp_path / "kubeconfig").write_text(json.dumps({"clusters": [{"cluster": {"server": "https://a.example"}}]}))
     findings, _ = checked(tmp_path)
-    assert account.counts == {"sts GetCallerIdentity": 1, "eks DescribeCluster": 1, "route53 ListHostedZonesByName": 1}
+    asked = ("sts GetCallerIdentity", "eks DescribeCluster", "route53 ListHostedZonesByName", "cloudwatch GetOTelEnrichment")
+    assert account.counts == dict.fromkeys(asked, 1)
     assert not {"eks_access", "eks_endpoint_public_cidrs"} & variables(findings)
 
 

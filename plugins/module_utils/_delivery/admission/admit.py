@@ -73,8 +73,8 @@ class Admission:
 
     def release(self, definitions: Sequence[Object], listed: Sequence[Listed], imported: Mapping[str, str]) -> Admitted:
         state, promotes = self._state, self._purpose == "promote"
-        if self._purpose in ("keep", "render") and not (state.promoted or state.present):
-            self._refuse_first_checkout(listed)
+        if self._is_first_checkout(listed):
+            return self._without_first_checkout()
         if not (promotes and self._check):  # the gates answer for a plan
             self._refuse_rejected(definitions, "release another version; `rollout.yml -e rollout=abort` ends a rollout that has begun")
         if self._purpose == "render" and state.current:
@@ -95,12 +95,20 @@ class Admission:
         admits = self._listing.before(definitions)
         return Admitted((stores and state.kept.add(self._news(entries.values()), list(descriptions.values()))) or admits, self._warnings)
 
-    def _refuse_first_checkout(self, listed: Sequence[Listed]) -> None:
+    def _is_first_checkout(self, listed: Sequence[Listed]) -> bool:
         """A new environment has nothing to keep, unless a rebuild brings back what it has admitted before."""
-        state, environment = self._state, self._state.environment
-        if not listed or not state.guarded or state.served([each.name for each in listed]):
-            return
-        _ = state.rejections  # a mistake in the policy is the better answer
+        state = self._state
+        if self._purpose not in ("keep", "render") or state.promoted or state.present:
+            return False
+        return bool(listed and state.guarded and not state.served([each.name for each in listed]))
+
+    def _without_first_checkout(self) -> Admitted:
+        """A check of a new environment is for its prerequisites and costs, so it only foretells the refusal."""
+        environment = self._state.environment
+        _ = self._state.rejections  # a mistake in the policy is the better answer
+        if self._check and self._purpose == "keep":
+            foretold = f"a real run would release none of these services: {environment} gets them by their first promotion"
+            return Admitted(False, [*self._warnings, foretold])
         raise Denied(
             f"nothing was released, because {environment} admits only what the gates of its policy have passed.\n"
             f"  The first run ends like this: {environment} gets its services by their first promotion.\n"
