@@ -50,7 +50,7 @@ def test_the_example(services: dict[str, Any], check: bool) -> None:
         ({"namespace": ""}, "namespace is empty: for the role, set observability_services_namespace"),
         ({"sample_limit": 0}, "sample_limit: 0"),
         ({"hostnames": ["hello.localhost"]}, "gateway_address: `` is not an address; write for example gateway.ingress.svc:8443"),
-        ({"receivers": [{"name": "a", "type": "webhook", "url": "https://me:secret-word@x.example"}]}, "`url` contains a login; store the token as `secret`"),
+        ({"receivers": [{"name": "a", "type": "webhook", "url": "https://me:secret-word@x.example"}]}, "`url` is a credential"),
     ],
 )
 def test_bad_input_is_refused_with_its_place(services: dict[str, Any], wrong: dict[str, Any], message: str) -> None:

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-import json
 import posixpath
 import re
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding
 
 _REFERENCES = ("$ref", "$dynamicRef", "$recursiveRef")
@@ -18,15 +19,23 @@ _BUILT_IN = re.compile(r"https?://json-schema\.org/(draft-0[467]/|draft/(2019-09
 def unusable(contents: Mapping[str, bytes]) -> Iterator[Finding]:
     schemas = {path: content for path, content in contents.items() if posixpath.basename(path) == "values.schema.json"}
     for path, content in schemas.items():
-        pairs: list[tuple[str, object]] = []
         try:
-            json.loads(content.decode(), object_pairs_hook=pairs.extend)
-        except (RecursionError, ValueError) as error:
-            yield Finding(path, "", f"is no JSON in UTF-8 ({error}), so no value is checked", "correct it")
+            schema = read_json(content, "it")
+        except InvalidInput as error:
+            yield Finding(path, "", f"no value is checked, because {error.message}", "correct the file")
             continue
-        if any(_refers_elsewhere(key, value) for key, value in pairs if isinstance(value, str)):
+        if any(_refers_elsewhere(key, value) for key, value in _texts(schema)):
             message = "refers to another schema, but rendering fetches nothing, so no value is checked"
             yield Finding(path, "", message, "copy that schema into this file, and begin each $ref with #")
+
+
+def _texts(value: object) -> Iterator[tuple[str, str]]:
+    """Yield each key that has a text, at any depth."""
+    if isinstance(value, dict):
+        yield from ((key, item) for key, item in value.items() if isinstance(item, str))
+        value = list(value.values())
+    for item in value if isinstance(value, list) else ():
+        yield from _texts(item)
 
 
 def _refers_elsewhere(key: str, value: str) -> bool:

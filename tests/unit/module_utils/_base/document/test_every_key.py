@@ -56,6 +56,7 @@ metadata:
     egress: [{address: 10.8.0.1, port: 443, protocol: UDP}]
     drainSeconds: 15
     settleSeconds: 20
+    waivers: {dropped_guard: [hosts], doubtful_line: [metadata.owner], unchecked_values: [chart], unjudged_calls: [rollout]}
     user: 10001
     secrets: [API_KEY]
     envFile: a.env

@@ -155,7 +155,8 @@ def test_no_kustomization_of_an_earlier_repository_loses_an_object_in_any_order(
         old = pulling.commit(root)
         write(root, "flux", release, said)
         new = pulling.commit(root)
-        assert "add --all stage && " in said[1]
+        commit = next(place for place, line in enumerate(said) if line.endswith("Commit them:"))
+        assert "add --all stage && " in said[commit + 1]
         assert not write(root, "flux", release).changed
         protected = {path: text for path, text in new.items() if path.startswith("stage/_admin/")}
         commits = (old, new, old | protected, {path: text for path, text in new.items() if path not in protected})

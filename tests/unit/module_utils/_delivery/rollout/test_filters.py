@@ -93,7 +93,7 @@ def test_flagger_gets_the_rewrite_and_leaves_redirects_alone(tmp_path):
     assert service["rewrite"] == {"type": "ReplacePrefixMatch", "uri": "/"}
     for name in ("shop-alias", "shop-blog", "shop-old"):
         assert rules(carried.manifests)[name] == rules(before)[name]
-    assert ["shop-old" in each for each in carried.warnings if "single rule" in each] == [True]
+    assert ["shop-old" in each for each in carried.notes if "single rule" in each] == [True]
 
 
 @pytest.mark.slow

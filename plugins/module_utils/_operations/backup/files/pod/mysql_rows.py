@@ -8,9 +8,10 @@ a database with such a column has all its rows read here.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 
 COLUMNS = """
 SELECT HEX(JSON_ARRAY(t.table_name, t.table_type, c.column_name, c.data_type, c.generation_expression))
@@ -49,7 +50,7 @@ def tables_of(answer: str) -> list[Table]:
     found: dict[str, Table] = {}
     with_period = set()
     for line in answer.split():
-        name, kind, column, data_type, generated = json.loads(bytes.fromhex(line))
+        name, kind, column, data_type, generated = read_json(bytes.fromhex(line), "a column of the database")
         table = found.setdefault(name, Table(_quoted(name), kind == "SYSTEM VERSIONED"))
         if generated in _OF_HISTORY:
             with_period.add(name)

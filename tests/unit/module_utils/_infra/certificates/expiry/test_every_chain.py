@@ -65,7 +65,11 @@ def test_each_key_of_a_server_has_a_row(zoo: Zoo, seed: int) -> None:
     handler = tls_zoo.talks(STARTTLS[plain][0], *STARTTLS[plain][1], then=tls_zoo.tls(made)) if plain else tls_zoo.tls(made)
     rows = look(zoo, handler, starttls=plain).certificates
     expected = [(leaf.facts.fingerprint, ["expired"] if leaf.facts.not_after < NOW else []) for leaf in leaves]
-    assert sorted((row["certificates"][0]["fingerprint"], row["codes"]) for row in rows) == sorted(expected)
+    found = sorted((row["certificates"][0]["fingerprint"], row["codes"]) for row in rows)
+    if plain == "mysql":  # each further handshake would count towards blocking this host
+        assert (len(found), found[0] in expected) == (1, True)
+    else:
+        assert found == sorted(expected)
     assert sum("key_type" not in row["labels"] for row in rows) == 1
 
 
