@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file, utf_8
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import File
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import MARK_LENGTH, Marks
@@ -95,7 +95,7 @@ def earlier(collection: Path) -> dict[str, list[Entry]]:
 
 
 def text_of(path: Path) -> str:
-    return read_file(path, KEPT).decode(errors="replace").replace("\r\n", "\n") if path.is_file() else ""
+    return utf_8(read_file(path, KEPT)).decode(errors="replace").replace("\r\n", "\n") if path.is_file() else ""
 
 
 def _marks(joined: str) -> Marks:

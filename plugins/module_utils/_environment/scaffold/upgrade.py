@@ -199,6 +199,8 @@ def _plan_pins(planned: Plan, authorship: Authorship, request: Request) -> dict[
         if not _has_pins(authorship, file.path):
             planned.foreign += [file.path] if own else []
             continue
+        if "\N{REPLACEMENT CHARACTER}" in own:
+            raise InvalidInput(f"{file.path} is not UTF-8, so an upgrade would damage it: save it as UTF-8")
         written = authorship.known_marks(file.path)
         if file.path == pins.PACKAGES:
             pinned = pins.packages(own, file.text, written, request.downgrade)

@@ -199,6 +199,20 @@ def test_a_trust_policy_gets_back_no_line_that_the_team_has_removed(shop, slipwa
     assert policy.read_text() == narrowed
 
 
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "latin-1"])
+def test_requirements_as_editors_save_them_are_upgraded_like_plain_ones_or_refused(shop, slipway, encoding):
+    requirements = shop / "requirements.txt"
+    own = requirements.read_text() + "netaddr==1.3  # für Ada\n"
+    requirements.write_text(own, encoding=encoding, newline="\r\n")
+    edit(slipway / "requirements.lock", "\nbcrypt==", "\nbcrypt==9")
+    if encoding == "latin-1":
+        with pytest.raises(InvalidInput, match=r"requirements\.txt is not UTF-8"):
+            run(shop, slipway, upgrade=True)
+    else:
+        run(shop, slipway, upgrade=True)
+        assert requirements.read_bytes() == own.replace("bcrypt==", "bcrypt==9").encode()
+
+
 def test_no_advice_doubles_a_key(shop, slipway):
     template = slipway / "examples/project/.gitlab-ci.yml"
     template.write_text("a: 1\nb: 1\nc: 1\n")
