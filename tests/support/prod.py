@@ -88,6 +88,7 @@ class Prod:
             **{"cluster_provider": "existing", "cluster_kubeconfig": self.store["kubeconfig"], "registry_provider": "existing", "registry_host": self.host},
             **{"registry_ca_file": self.ca_file, "registry_auth_file": auth_file, "registry_pull_secret_file": auth_file},
             **dict.fromkeys(("postgres_provider", "secrets_provider", "ingress_provider"), "local"),
+            "slipway_backups": False,
             **{"promotion_policy": str(self.folder / "policy.yml"), "promotion_signer": self.signer("ci"), **settings},
         }
         (root / "hosts.yml").write_text(json.dumps({"all": {"hosts": {"localhost": {"ansible_connection": "local"}}, "vars": variables}}))

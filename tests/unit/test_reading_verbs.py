@@ -96,6 +96,9 @@ def test_the_status_is_that_of_the_playbook_and_follows_every_change(prod, proje
     assert "v1.1.0-rc.1" in shown[1]
     assert "v1.1.0-rc.1" in shown[3]
 
+    lenient = project.root / f"inventories/{project.name}/host_vars/localhost.yml"
+    lenient.parent.mkdir()
+    lenient.write_text("slipway_strict: false\n")
     project.write(
         {"promotion_environments": [{"name": "far-away", "kubeconfig": "no-such-file", "namespace": "far-shop"}], "redis_timeot": "a-typo"}, encrypted=True
     )

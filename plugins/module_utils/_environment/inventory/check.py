@@ -65,7 +65,10 @@ class Inventory:
     """Whether the run is a rollback or a restore, which a probable mistake must not hold up."""
 
     def is_strict(self) -> bool:
-        return is_on(self.value(STRICT)) if STRICT in self.variables else not self.restoring
+        if STRICT not in self.variables:
+            return not self.restoring
+        given = self.value(STRICT)
+        return given is values.UNKNOWN or is_on(given)
 
 
 def check(
