@@ -497,7 +497,7 @@ argument_specs:
         description: Seconds for which a stopping gateway pod continues to accept requests, so that all clients can switch to another pod first.
         default: 15
       ingress_hsts_seconds:
-        type: int
+        type: raw # a whole number; its default is a template
         description: >-
           Lifetime of Strict-Transport-Security in seconds; 0 omits the header. The default is a year on port 443. It is 0 on other ports, and with EKS Auto
           Mode, whose load balancers add no headers.

@@ -67,7 +67,6 @@ def test_the_example_passes_the_argument_spec(role: str) -> None:
         # Only a run gives a template its value and type.
         templates = {name for name, value in call.inputs.items() if isinstance(value, str) and variables_in(value)}
         assert templates <= set(options)
-        templates |= {name for name, option in options.items() if name not in call.inputs and "{{" in str(option.get("default"))}
         literal_options = {name: option for name, option in options.items() if name not in templates}
         literal_inputs = {name: value for name, value in call.inputs.items() if name not in templates}
         mistakes = ArgumentSpecValidator(literal_options).validate(literal_inputs).error_messages

@@ -24,6 +24,7 @@ _MORE: Mapping[str, Schema] = {
     r"\w+_node_port": whole(30000, 32767),
     r"\w+_port": PORT,
     r"\w+_(mib|gib)(?<!max_storage_gib)|slipway_services\.replicas|\w+_max_connections|release_settings\.user": whole(1, _MOST),
+    r"ingress_hsts_seconds": whole(0, _MOST),
     r"ingress_trace_ratio": {"minimum": 0, "maximum": 1, "x-expected": "a share from 0 to 1"},
     r".*[._](timeout|seconds|days|wait|patience|replicas|min_zones)": {"minimum": 0, "maximum": _MOST, "x-expected": f"a number from 0 to {_MOST}"},
     r"\w+_storage": _AMOUNT,
