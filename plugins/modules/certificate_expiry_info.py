@@ -83,6 +83,7 @@ options:
       - C(all_keys=false) checks only the chain that a current client gets, with a single connection.
       - MySQL and MariaDB block a host after too many unfinished connections. So they always get a single one, which
         ends with a login of the user C(slipway-certificate-check) without a password. Their log may show its refusal.
+        On a port from 1024 on, their greeting overrides C(starttls).
       - C(from_host), C(verify) and C(thresholds) override the options of these names for this endpoint.
     type: list
     elements: raw

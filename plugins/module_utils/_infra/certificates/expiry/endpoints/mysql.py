@@ -29,6 +29,11 @@ class Channel(Protocol):
     def exactly(self, size: int) -> Steps[bytes]: ...
 
 
+def is_first_packet(data: bytes) -> bool:
+    """Tell whether a server's first bytes are MySQL's greeting, or its error in place of one."""
+    return data[2:5] in (b"\0\0\x0a", b"\0\0\xff")
+
+
 def packet(number: int, content: bytes) -> bytes:
     return len(content).to_bytes(3, "little") + bytes([number & 0xFF]) + content
 

@@ -6,15 +6,18 @@ from __future__ import annotations
 
 import errno
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import others, proxy, starttls
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import mysql, others, proxy, starttls
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.contexts import Contexts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.tls import TOO_LARGE, Handshake, Session
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.wire import Steps, Stop, T, Wire
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.problems import Problem
 
 _CONFIRMED = 1.0  # seconds to wait for a server that rejects the client certificate
+_GREETED = 0.1  # seconds to wait for MySQL's greeting, on top of twice the time to connect
+_FIRST_USER_PORT = 1024
 _UNRECOGNIZED_NAME = 112
 # Alerts that servers send for an unknown name: the one defined for it, and others.
 _OF_NAMES = (40, 49, 80, _UNRECOGNIZED_NAME)
@@ -82,12 +85,17 @@ class _Attempts:
         self._target, self._limits, self._contexts, self._clock = target, limits, contexts, clock
         self._ends = clock() + limits.total
         self.peer = f"[{target.address}]:{target.port}" if ":" in target.address else f"{target.address}:{target.port}"
+        self._may_be_mysql = target.port >= _FIRST_USER_PORT and not self._is_mysql
+
+    @property
+    def _is_mysql(self) -> bool:
+        return self._target.starttls == "mysql"
 
     def run(self) -> Steps[Seen]:
         name = self._target.server_name
-        if self._target.starttls == "mysql":
-            return (yield from self._once(name))
         first = yield from self._attempt(name, legacy=False)
+        if self._is_mysql:
+            return self._of_mysql(first)
         if first.failure is None:
             return (yield from self._with_more(self._seen(first), first, name))
         for server_name, legacy in self._others(first):
@@ -101,9 +109,7 @@ class _Attempts:
             return (yield from self._without_openssl(first))
         return (yield from self._with_more(self._seen(first), first, name))
 
-    def _once(self, server_name: str) -> Steps[Seen]:
-        """Offer old and current protocols in a single handshake: MySQL holds each one that fails against this host."""
-        done = yield from self._attempt(server_name, legacy=True)
+    def _of_mysql(self, done: Handshake) -> Seen:
         if not done.protocol or done.protocol in _MODERN:
             return self._seen(done)
         text = f"{self.peer} supports {done.protocol} at most, which current clients refuse"
@@ -166,13 +172,15 @@ class _Attempts:
 
     def _attempt(self, server_name: str, legacy: bool) -> Steps[Handshake]:
         """Perform a handshake. Raise ``Stop`` if it can't begin."""
-        target, wire = self._target, Wire(self._ends, self.peer)
-        context, _ = self._contexts.get(legacy, target.client_certificate, target.client_key)
+        wire = Wire(self._ends, self.peer)
         try:
             injected = yield from self._begin(wire)
+            target = self._target
+            # MySQL holds each failed handshake against this host, so its only one offers the old protocols, too.
+            context, _ = self._contexts.get(legacy or self._is_mysql, target.client_certificate, target.client_key)
             session = Session(wire, context, server_name, bool(target.starttls))
             confirm = self._confirmed if target.client_certificate else None
-            done = yield from session.run(confirm, logs_in=target.starttls == "mysql")
+            done = yield from session.run(confirm, logs_in=self._is_mysql)
             done.injected = done.injected or injected
             return done
         finally:
@@ -180,13 +188,27 @@ class _Attempts:
 
     def _begin(self, wire: Wire) -> Steps[bool]:
         """Connect, and switch to TLS if the protocol needs it. Return whether data was injected. Raise ``Stop``."""
-        target = self._target
+        began = self._clock()
         yield from self._connect(wire)
+        if self._may_be_mysql:
+            yield from self._listen(wire, _GREETED + 2 * (self._clock() - began))
         wire.deadline = self._ends
+        target = self._target
         if not target.starttls:
             return False
         name = target.ehlo_name if target.starttls == "smtp" else target.server_name or target.address
         return (yield from self._in_plain(wire, starttls.begin(target.starttls, wire, name), target.starttls))
+
+    def _listen(self, wire: Wire, seconds: float) -> Steps[None]:
+        """Let the server speak first. To MySQL, any other protocol is a failed handshake.
+
+        It is slow to greet only while it looks up the name of a new client, and a single failure does no harm.
+        """
+        self._may_be_mysql = False
+        wire.deadline = min(self._ends, self._clock() + seconds)
+        with suppress(OSError):  # silence is usual, and the next step meets any other failure again
+            if mysql.is_first_packet((yield from wire.peek())):
+                self._target = replace(self._target, starttls="mysql")
 
     def _begin_again(self, wire: Wire) -> Steps[bool]:
         """Begin with a new deadline, because some mail servers delay each greeting by seconds. The first timeout ends the search for other keys."""

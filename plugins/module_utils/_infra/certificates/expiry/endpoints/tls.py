@@ -178,7 +178,7 @@ def chain(tls: ssl.SSLObject, method: str) -> tuple[bytes, ...]:
 
 
 def _hint(data: bytes) -> str:
-    if data[3:5] in (b"\0\x0a", b"\0\xff"):  # the first packet of MySQL: a greeting, or an error
+    if mysql.is_first_packet(data):
         return "; for MySQL or MariaDB, set starttls: mysql, or the server will block this host after some checks"
     protocol = next((name for greeting, name in _GREETINGS.items() if data.startswith(greeting)), None)
     return f"; for {protocol}, set starttls" if protocol else ""

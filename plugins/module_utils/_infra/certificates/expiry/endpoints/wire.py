@@ -91,6 +91,11 @@ class Wire:
             except BlockingIOError:
                 continue
 
+    def peek(self) -> Steps[bytes]:
+        """Return the bytes that ``receive`` would, and leave them unread."""
+        self._buffer = yield from self.receive()
+        return self._buffer
+
     def rest(self) -> bytes:
         """Take the bytes that were received and not yet read."""
         found, self._buffer = self._buffer, b""

@@ -45,10 +45,19 @@ def test_another_plugin_gets_an_answer_of_its_size(tmp_path, plugin, size):
     assert answer == bytes([size, 0, 0, 4]) + bytes(size)
 
 
+@pytest.mark.parametrize("starttls", ["none", "smtp", "postgres", "ldap", "xmpp"])
+def test_it_is_known_by_its_greeting_whatever_starttls_says(tmp_path, starttls):
+    row, [login] = check(tmp_path, "current", starttls=starttls)
+    assert (row["codes"], b"slipway-certificate-check\0\0" in login) == ([], True)
+
+
 @pytest.mark.parametrize(
     ("handler", "advice"),
-    [(tls_zoo.says(tls_zoo.mysql_greeting(0xFFFF)), "set starttls: mysql"), (tls_zoo.closes, "set starttls")],
-    ids=["MySQL", "PostgreSQL"],
+    [
+        (tls_zoo.says(tls_zoo.mysql_greeting(0xFFFF), first=False), "set starttls: mysql"),
+        (tls_zoo.closes, "set starttls"),
+    ],
+    ids=["MySQL that greets late", "PostgreSQL"],
 )
 def test_a_database_on_another_port_is_told_to_set_starttls(tmp_path, handler, advice):
     zoo = tls_zoo.Zoo(tmp_path)
