@@ -14,10 +14,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.versions.semver import MAX_LENGTH, Version
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions.semver import MAX_LENGTH, Key, Version
 
 _BEFORE_SUFFIX = r"(?:-|(?=(?:a|b|rc|alpha|beta)[0-9]))"  # Python and Go write 3.13.0rc2 and 1.24rc1
-_VERSION = rf"v?(?P<core>[0-9]+(?:\.[0-9]+)*)(?:{_BEFORE_SUFFIX}(?P<suffix>[0-9A-Za-z.-]+))?(?:[_+][0-9A-Za-z.-]+)?"
+_BUILD = r"[_+](?P<build>[0-9A-Za-z.-]+)"
+_VERSION = rf"v?(?P<core>[0-9]+(?:\.[0-9]+)*)(?:{_BEFORE_SUFFIX}(?P<suffix>[0-9A-Za-z.-]+))?(?:{_BUILD})?"
 _OPERATORS: dict[str, Callable[[Any, Any], bool]] = {
     ">=": operator.ge,
     "<=": operator.le,
@@ -57,6 +58,12 @@ def padded(version: Version, numbers: int = _USUAL_NUMBERS) -> Version:
     return replace(version, core=version.core + (0,) * (numbers - len(version.core)))
 
 
+def sort_key(version: Version) -> tuple[Key, int]:
+    """Return a sort key that puts _9 before _11. Builds without a number of their own, such as _arm64, are equal."""
+    last = version.build[-1] if version.build else ""
+    return padded(version).key, int(last) if last.isdecimal() else 0
+
+
 def parse(text: str) -> tuple[Bound, ...]:
     """Parse a range: comparisons that must all hold, separated by commas or spaces."""
     if len(text) > MAX_LENGTH:
@@ -77,4 +84,5 @@ def _version(found: re.Match[str]) -> Version:
     """Give each number of a suffix its own field. By Semantic Versioning, rc11 is one word, which comes before rc9."""
     written = found["suffix"] or ""
     suffix = tuple(_FIELD.findall(written.lower()))
-    return Version(tuple(map(int, found["core"].split("."))), suffix)
+    build = tuple(re.findall("[^.-]+", found["build"] or ""))
+    return Version(tuple(map(int, found["core"].split("."))), suffix, build)

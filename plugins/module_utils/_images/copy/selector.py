@@ -67,7 +67,7 @@ class Selector:
         _some(inside, numbered, "is in the range of versions")
         released = [tag for tag in inside if self.prereleases or not versions[tag].prerelease]
         _some(released, inside, "is without a suffix (to take such tags, set prereleases: true)")
-        keys = {tag: ranges.padded(versions[tag]).key for tag in released}
+        keys = {tag: ranges.sort_key(versions[tag]) for tag in released}
         distinct = sorted(set(keys.values()))
         newest = set(distinct[-self.newest :] if self.newest else distinct)
         return sorted((tag for tag in released if keys[tag] in newest), key=keys.__getitem__)
