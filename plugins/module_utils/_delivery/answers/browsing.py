@@ -8,7 +8,6 @@ import hashlib
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import REDIRECTS
@@ -70,6 +69,7 @@ class Loaded:
     response: Response | None = field(default=None, repr=False)
     session: Session = field(default_factory=Session)
     seconds: float = 0.0
+    document: Document | None = field(default=None, repr=False)
 
     @property
     def is_html(self) -> bool:
@@ -82,11 +82,6 @@ class Loaded:
     @property
     def target(self) -> str:
         return urlsplit(self.url)._replace(scheme="", netloc="").geturl()
-
-    @cached_property
-    def document(self) -> Document | None:
-        is_html = self.response and self.response.media_type in HTML
-        return Document(self.response, self.url) if self.response and is_html else None
 
     @property
     def login_form(self) -> LoginForm | None:
@@ -167,11 +162,12 @@ def _follow(way: Way, target: Target, session: Session, post: Post | None) -> tu
         if response is None:
             return Loaded(replace(target.page(Outcome.UNASKED), lost=1)), {}
         cookies |= session.jar.take(url, response.cookies)
-        location = _location(response, url, target.role)
+        document = Document(response, url) if response.media_type in HTML else None
+        location = _location(response, document, target.role)
         if location is None:
             via = f"{first_status} > {urlsplit(url).path}" if first_status else ""
-            page = replace(_page(target, _outcome(response), response), via=via)
-            return Loaded(page, url, response, session), cookies
+            page = replace(_page(target, _outcome(response, document), response), via=via)
+            return Loaded(page, url, response, session, document=document), cookies
         following = _following(way.request, url, addresses.of_location(url, location), way.inner_hosts)
         if isinstance(following, Outcome):
             return Loaded(_page(target, following, response), session=session), cookies
@@ -186,12 +182,12 @@ def _headers(url: str, session: Session, post: Post | None) -> dict[str, str]:
     return {**session.headers, **(post.headers if post else {}), **({"Cookie": cookies} if cookies else {})}
 
 
-def _location(response: Response, url: str, role: Role) -> str | None:
+def _location(response: Response, document: Document | None, role: Role) -> str | None:
     """Return the address of a redirect, which a page may also name in its head."""
     if response.status in _REDIRECTS:
         return response.headers.get("location")
-    may_refresh = response.media_type in HTML and role not in ASSET_ROLES and response.status < 300
-    return (Document(response, url).refresh or None) if may_refresh else None
+    may_refresh = role not in ASSET_ROLES and response.status < 300
+    return (document.refresh or None) if document and may_refresh else None
 
 
 def _following(request: Request, url: str, address: Address | None, inner_hosts: tuple[str, ...]) -> str | Outcome:
@@ -215,13 +211,13 @@ def _with_cookies(loaded: Loaded, cookies: Mapping[str, bool]) -> Page:
     return replace(loaded.page, cookies=tuple(kept), refused_cookies=tuple(refused))
 
 
-def _outcome(response: Response) -> Outcome:
-    status, is_html = response.status, response.media_type in HTML
+def _outcome(response: Response, document: Document | None) -> Outcome:
+    status = response.status
     if not status:
         return Outcome.SILENCE
     if status >= 500:
         return Outcome.ERROR
-    if status == _UNAUTHORIZED or (status == _FORBIDDEN and is_html and Document(response).asks_password):
+    if status == _UNAUTHORIZED or (status == _FORBIDDEN and document and document.asks_password):
         return Outcome.LOGIN
     if status >= 400:
         return Outcome.REFUSED

@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.res
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import HTML, Role
 
 if TYPE_CHECKING:
+    from turbohtml import Document as Tree
     from turbohtml import Element
 
 # Words of a logout or a deletion, also within a name such as deleteUser or wp-logout.php.
@@ -59,14 +60,18 @@ class Document:
     """``url``: that of the page."""
 
     def __init__(self, response: Response, url: str = "") -> None:
+        self._response, self._url = response, url
+
+    @cached_property
+    def _tree(self) -> Tree:
         import turbohtml  # only runs that ask a service pay for the import
 
-        self._url = url
         try:
-            self._tree = turbohtml.parse(response.body, encoding=response.charset, scripting=True)
+            tree = turbohtml.parse(self._response.body, encoding=self._response.charset, scripting=True)
         except LookupError:  # browsers ignore a character set that they don't know
-            self._tree = turbohtml.parse(response.body, scripting=True)
-        self._tree.remove("template")
+            tree = turbohtml.parse(self._response.body, scripting=True)
+        tree.remove("template")
+        return tree
 
     @cached_property
     def base(self) -> str:

@@ -116,7 +116,8 @@ class CandidateTrial:
 
     @cached_property
     def _running_asker(self) -> TwinAsker:
-        return TwinAsker(self.box, self.running, asking.routing_objects(self.box.client, self._namespace))
+        routes = asking.routing_objects(self.box.client, self._namespace)
+        return TwinAsker(self.box, self.running, routes, self.context.progress)
 
     def _hear(self, asker: TwinAsker, name: str, earlier: Heard | None) -> Heard:
         version = "running version" if asker is self._running_asker else "candidate"
@@ -254,7 +255,7 @@ class CandidateTrial:
                 self._judge_candidate(trial, coming, sum((before[name] for name in self._users(trial)), Heard()))
 
     def _judge_candidate(self, trial: Findings, coming: planned.Planned, earlier: Heard) -> None:
-        asker = TwinAsker(self.box, coming.released, coming.routing)
+        asker = TwinAsker(self.box, coming.released, coming.routing, self.context.progress)
         heard = self._hear(asker, trial.service, earlier)
         worse, lost = heard.worse_than(earlier, heard.removed)
         trial.gaps += heard.gaps("the candidate", earlier)

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, requests, visiting
@@ -65,6 +66,7 @@ class TwinAsker:
     box: Sandbox
     released: Released
     routes: Sequence[Object]
+    progress: Progress
 
     def hear(self, name: str, earlier: Heard | None = None) -> Heard:
         """Wait until a twin answers, and visit its pages, also those that it had ``earlier``."""
@@ -93,7 +95,7 @@ class TwinAsker:
     def _asking(self, name: str) -> tuple[asking.Asker, list[requests.Request]]:
         cluster = asking.cluster_of(self.box.client)
         asker = asking.Asker(cluster, self.box.namespace, None, subject_of=self._subject, routes=self.routes)
-        asker = replace(asker, secrets_in=self._twin(name).namespace)
+        asker = replace(asker, secrets_in=self._twin(name).namespace, progress=self.progress)
         own = requests.of(self.released.deployments[name], self.routes)
         return asker, [request for request in own if not request.redirect]  # no gateway serves the closed namespace
 

@@ -77,7 +77,7 @@ def test_a_linked_page_that_begins_to_fail_is_heard(monkeypatch):
     pages = {"/": (200, b'<a href="/articles">Articles</a>', html), "/articles": (200, b"<h1>Pears</h1>", html)}
     with site.in_a_pod(monkeypatch) as (asker, server):
         monkeypatch.setattr(TwinAsker, "_asking", lambda *_: (asker, [site.REQUEST]))
-        server.site, twin = site.Site(pages), TwinAsker(None, None, ())
+        server.site, twin = site.Site(pages), TwinAsker(None, None, (), print)
         before = Heard(survey=visiting.visit(asker, "shop", [site.REQUEST], follow_links=True))
         fails = twin.watcher("shop", before)
         assert not fails()
