@@ -97,3 +97,7 @@
     - name: Check the first backups
       ansible.builtin.import_tasks: tasks/ending/first_backups.yml
       tags: backup
+
+    - name: Check the answers of the checkout's services
+      ansible.builtin.import_tasks: tasks/ending/failing_services.yml
+      tags: release

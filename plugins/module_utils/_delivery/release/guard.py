@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import START_SECONDS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, examining, requests, standards
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import GLANCE, THOROUGH, Answers, Asker, Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import GLANCE, SETTLED, THOROUGH, Answers, Asker, Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import ASSET_ROLES, Outcome, Survey
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
@@ -28,6 +28,8 @@ Baseline = Mapping[str, Sequence[str]]
 """The services that answered before a release, each with its routes that failed even then."""
 
 CAUSE = "NotAnswering"
+_UNTIL_GOOD = replace(SETTLED, rounds=1)
+"""For an unchanged service, which may only be reconnecting to a database that this run has restarted."""
 _NEXT_STEP = (
     f"fix the service; if it needs over {START_SECONDS:.0f} s to start, give it a readinessProbe and a startupProbe; "
     "to ask another path, write `verify: /PATH` in the params of its route"
@@ -113,7 +115,7 @@ class Guard:
             _refuse_broken(answers, baseline, trial)
             answers |= examining.examine(asker, callers, THOROUGH, before, depth)
             _refuse_broken(answers, baseline, trial)
-            answers |= examining.examine(replace(asker, tools=None), wanted, GLANCE, before, ENTRY_ONLY)
+            answers |= examining.examine(replace(asker, tools=None), wanted, _UNTIL_GOOD, before, ENTRY_ONLY)
             return self._heard(answers, changed, trial)
 
     def judge_beside(self, manifests: Sequence[Object], service: str, workload: str, baseline: Baseline) -> None:

@@ -1,0 +1,13 @@
+---
+# This comes last, because the release stays: no earlier version has answered better. A version that the environment
+# only keeps does not count, or a broken prod could not be provisioned for its repair.
+- name: End the run, since a service fails
+  ansible.builtin.fail:
+    msg: >-
+      {{ slipway_environment }} is released, but {{ __failing | join(', ') }} fails; see the cause above.
+      Fix the service, and deploy again.
+  vars:
+    __failing: >-
+      {{ __answers | selectattr('verdict', 'eq', 'bad') | map(attribute='service')
+      | reject('in', slipway.kept.images) | unique }}
+  when: not slipway.kept.all and __failing | length > 0
