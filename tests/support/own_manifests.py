@@ -85,3 +85,19 @@ def render(*items: dict[str, Any], **more: Any) -> Rendered:
 
 def pod(rendered: Rendered, name: str = "shop") -> dict[str, Any]:
     return score.only(rendered, "Deployment", name)["spec"]["template"]["spec"]
+
+
+def chart(folder: Path, templates: dict[str, Any], values: str = "", about: Any = None, **key: Any) -> dict[str, Any]:
+    """Write a chart with a Deployment, and its score.yaml. ``about``: further keys of Chart.yaml."""
+    metadata = {"apiVersion": "v2", "name": "shop", "version": "1.0.0", **(about or {})}
+    files = {"Chart.yaml": [metadata], "values.yaml": values}
+    files |= {f"templates/{name}": text for name, text in {"web.yaml": [deployment()], **templates}.items()}
+    put(folder / "chart", files)
+    return service(folder, key={"chart": "chart", **key})
+
+
+def with_annotation(action: str) -> str:
+    """Return the template of a Deployment whose annotation `note` has the result of an action."""
+    written = deployment()
+    written["metadata"]["annotations"] = {"note": "HERE"}
+    return yaml.safe_dump(written).replace("HERE", f"{{{{ {action} | quote }}}}")

@@ -13,12 +13,14 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, SCORE, read_file, read_text
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import load, setting
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import written_name
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import files as manifest_files
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import setting, stored_objects
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import STORED, Tree, stored_name, written_name
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Description
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file, migration, smoke_pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adoption, env_file, migration, reading, smoke_pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import score_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.monitoring_files import FOLDER, files_in
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.reading import mounts
@@ -50,17 +52,26 @@ class Listed:
 
     def description(self) -> Description:
         """Read a valid service."""
+        return Description(self.path.name, self.own_files() | self._objects())
+
+    def own_files(self) -> dict[str, bytes]:
+        """Return the files of its description, but for its own manifests."""
         folder = self.path.parent
         names = {self.path.name, *self._named(), *(f"{FOLDER}/{path.name}" for path in files_in(folder / FOLDER) if path.is_file())}
         names |= {note for note in _NOTES if (folder / note).is_file()}
         # The lines of an envFile that score.yaml replaces may be secret, and must not be kept.
         variables = {name: dotenv.written(each) for name, each in env_file.read(self.data, folder).files.items()}
         files = {name: read_file(folder / name, KEPT) for name in names}
-        return Description(self.path.name, files | variables | self._manifests())
+        return files | variables
 
-    def _manifests(self) -> dict[str, bytes]:
+    def _objects(self) -> dict[str, bytes]:
+        if setting.read(self.data["metadata"]) is None:
+            return {}
+        return adoption.described(reading.workload(self.data, str(self.path), self.path.parent))
+
+    def _manifest_files(self) -> dict[str, bytes]:
         written = setting.read(self.data["metadata"])
-        return load.described(written, self.path.parent) if written else {}
+        return manifest_files.of_all_variants(Tree(self.path.parent), written) if written else {}
 
     def manifest_paths(self) -> set[Path]:
         """Return the files and folders of its own manifests, and the targets of links among them."""
@@ -71,7 +82,7 @@ class Listed:
         sources = list(written.sources.values()) if written else []
         names = [name for source in sources for name in (*source.paths, *source.values)]
         with suppress(SlipwayError):
-            names += map(written_name, self._manifests())
+            names += self._manifest_files()
         paths = {Path(os.path.normpath(self.path.parent.resolve() / name)) for name in names}
         return paths | {Path(os.path.realpath(path)) for path in paths}
 
@@ -81,13 +92,24 @@ class Listed:
         Line ends do not count, since git changes them on Windows. They do in mounted files that are ``released``.
         """
         try:
-            files = self.description().files
+            files = self._files_like(other)
+        except (Refused, Unreachable):
+            return ["its own manifests, which can't be rendered here"]
         except (SlipwayError, OSError, ValueError, LookupError, TypeError, AttributeError):
             return [other.score]
         names = {*files, *other.files} - _NOTES
         exact = set(self._named()) if released else set()
-        differing = [name for name in names if not _same(files.get(name), other.files.get(name), name in exact)]
+        differing = {name for name in names if not _same(files.get(name), other.files.get(name), name in exact)}
+        if stored_objects.FILE in differing:
+            differing.remove(stored_objects.FILE)
+            differing |= stored_objects.differing_files(files, other.files)
         return sorted(map(written_name, differing), key=lambda name: (name != other.score, name))
+
+    def _files_like(self, other: Description) -> Mapping[str, bytes]:
+        """A stored description may have the source files of its manifests."""
+        if not any(name.startswith(f"{STORED}/") for name in other.files):
+            return self.description().files
+        return self.own_files() | {stored_name(path): content for path, content in self._manifest_files().items()}
 
     def _named(self) -> Iterator[str]:
         for container in self.data["containers"].values():

@@ -1,10 +1,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Collect the files that ``metadata.slipway.manifests`` names. Only these are rendered, and all of them are signed."""
+"""Collect the files that ``metadata.slipway.manifests`` names. Only these are rendered."""
 
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import Any
@@ -16,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
-_ENDINGS = (".yaml", ".yml", ".json")
+ENDINGS = (".yaml", ".yml", ".json")
 _LOCAL = "file://"
 _MOST_CHARTS = 100
 
@@ -53,7 +54,8 @@ def for_helm(tree: Tree, chart: str) -> dict[str, str]:
         paths |= {_joined(place, name): _joined(folder, name) for name in _of_chart(tree, folder)}
         for name, other_folder in _local_dependencies(tree, folder):
             other_place = _joined(place, f"charts/{name}")
-            if f"{other_place}/Chart.yaml" not in paths:
+            is_packed = any(re.fullmatch(rf"{re.escape(other_place)}-v?[0-9][^/]*\.tgz", each) for each in paths)
+            if f"{other_place}/Chart.yaml" not in paths and not is_packed:
                 waiting.append((other_place, other_folder))
         if not waiting:
             return paths
@@ -74,7 +76,7 @@ def unread_folders(tree: Tree, setting: Setting) -> Iterator[Finding]:
 
 def _has_manifests(tree: Tree, path: str) -> bool:
     try:
-        return tree.is_folder(path) and any(name.endswith(_ENDINGS) for name in _walk(tree, path, "", ()))
+        return tree.is_folder(path) and any(name.endswith(ENDINGS) for name in _walk(tree, path, "", ()))
     except Refused:  # a link that leaves the repository, for example; no file of it is read
         return False
 
@@ -92,7 +94,7 @@ def _plain(tree: Tree, paths: Sequence[str]) -> Iterator[str]:
         names = list(tree.names(path))
         if not set(names).isdisjoint((*kustomization.NAMES, "Chart.yaml")):
             raise Refused(Finding(path, "", "this is an overlay or a chart", "name it under `kustomize` or `chart`"))
-        manifests = [_joined(path, name) for name in names if name.endswith(_ENDINGS)]
+        manifests = [_joined(path, name) for name in names if name.endswith(ENDINGS)]
         if not manifests:
             raise Refused(Finding(path, "", "this folder has no manifests", "list the folders that have them"))
         yield from manifests
@@ -103,11 +105,7 @@ def _of_chart(tree: Tree, chart: str) -> list[str]:
     if not tree.is_file(_joined(chart, "Chart.yaml")):
         hint = "name a folder of the repository; for a published chart, commit the result of `helm pull --untar`"
         raise Refused(Finding(chart, "", "this is no folder with a Chart.yaml", hint))
-    names = list(_walk(tree, chart, "", _ignored(tree, chart)))
-    hint = "unpack it with `tar -xzf` in its folder, remove the archive, and commit the files"
-    if packed := [_joined(chart, name) for name in names if name.endswith(".tgz")]:
-        raise Refused(*(Finding(path, "", "an archive can't be searched for credentials", hint) for path in packed))
-    return names
+    return list(_walk(tree, chart, "", _ignored(tree, chart)))
 
 
 def chart_metadata(tree: Tree, chart: str) -> Mapping[str, Any]:

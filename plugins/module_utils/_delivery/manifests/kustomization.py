@@ -32,11 +32,10 @@ _PLUGIN = "it can run a plugin; write patches instead"
 _INSTEAD = {
     **dict.fromkeys(("generators", "validators"), _PLUGIN),
     "helmCharts": "name the chart under `chart` in score.yaml",
-    "secretGenerator": "remove it, and list the variables under `metadata.slipway.secrets` in score.yaml",
 }
 _WITHOUT_FILES = (
     *("apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "labels", "commonLabels"),
-    *("commonAnnotations", "images", "replicas", "generatorOptions", "sortOptions", "vars"),
+    *("commonAnnotations", "images", "replicas", "generatorOptions", "sortOptions", "vars", "buildMetadata"),
 )
 _SCHEMA: Schema = mapping(
     {
@@ -45,6 +44,7 @@ _SCHEMA: Schema = mapping(
         "transformers": _TEXTS,
         **dict.fromkeys(("patches", "patchesJson6902"), shapes.listed(_PATCH)),
         "configMapGenerator": shapes.listed(_GENERATOR),
+        "secretGenerator": shapes.listed(mapping({**_GENERATOR["properties"], "type": text()})),
         "replacements": shapes.listed(mapping({"path": text(), "source": {}, "sourceValue": {}, "targets": {}})),
     },
 ) | {"x-unknown": _INSTEAD}
@@ -78,6 +78,8 @@ def take(tree: Tree, folder: str, seen: dict[str, Any] | None = None) -> dict[st
     faults += [Finding(file, "", f"`{name}` is no local path", hint) for name in remote]
     if faults:
         raise Refused(*faults)
+    if "secretGenerator" in found[file]:
+        found[file]["secretGenerator"] = list(map(_without_files, found[file]["secretGenerator"]))
     for path in (posixpath.normpath(f"{folder}/{name}") for name in written):
         if tree.is_folder(path):
             take(tree, path, found)
@@ -88,6 +90,12 @@ def take(tree: Tree, folder: str, seen: dict[str, Any] | None = None) -> dict[st
         if faults := _faults(path, found[path], _TRANSFORMER):
             raise Refused(*faults)
     return found
+
+
+def _without_files(generator: Mapping[str, Any]) -> dict[str, Any]:
+    """No Secret is released, and git mostly ignores its files. Its name gets no hash, so that `omit` can name it."""
+    kept = {key: each for key, each in generator.items() if key not in ("files", "envs", "env", "type")}
+    return kept | {"options": {"disableNameSuffixHash": True}}
 
 
 def _read(tree: Tree, file: str) -> dict[str, Any]:

@@ -9,11 +9,23 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, credentials, files, parts, pods, rendering, selection
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, Refused, below, items
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import DESCRIPTION, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import (
+    addresses,
+    credentials,
+    files,
+    parts,
+    pods,
+    rendering,
+    selection,
+    stored_objects,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Found, Refused, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared, Parts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Tool
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree, stored_name
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Source
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import STORED, Tree
 
 
 @dataclass(frozen=True)
@@ -26,52 +38,95 @@ class Loaded:
 
 def load(setting: Setting, folder: Path, namespace: str, declared: Declared) -> Loaded:
     """Judge every variant, so that a mistake in the values for prod shows in the first environment."""
+    if (content := stored_objects.content_in(folder)) is not None:
+        stored = stored_objects.decode(content, namespace)
+        renderings = {name: Rendering(stored.get(name, []), stored.get(name, [])) for name in setting.sources}
+        return _judged(renderings, setting, namespace, declared, is_stored=True)
     tree = Tree(folder)
+    results = {name: _tried(tree, source, setting, namespace, declared) for name, source in setting.sources.items()}
+    loaded = _judged(results, setting, namespace, declared, tree.is_stored)
+    found = list(loaded.findings)
+    rendered = [each for each in results.values() if isinstance(each, Rendering)]
+    if len(rendered) == len(results):
+        found += _idle_omissions(setting, [one for each in rendered for one in (*each.objects, *each.at_install)])
+        found += files.unread_folders(tree, setting)
+    return replace(loaded, findings=[replace(each, file=each.file and tree.shown(each.file)) for each in found])
+
+
+def described(setting: Setting, folder: Path, declared: Declared) -> dict[str, bytes]:
+    """Return the files that a service spec has for the manifests, by name. Raise ``InvalidInput`` for a credential.
+
+    A service spec that is unpacked in the folder stays as it is, since its hash is signed.
+    """
+    if (content := stored_objects.content_in(folder)) is not None:
+        return {stored_objects.FILE: content}
+    tree = Tree(folder)
+    if tree.is_stored:
+        paths = filter(Path.is_file, (folder / STORED).rglob("*"))
+        return {path.relative_to(folder).as_posix(): read_file(path, DESCRIPTION) for path in paths}
+    variants = {}
+    for name, source in setting.sources.items():
+        rendered = _rendered(tree, source, setting, NAMESPACE, declared)
+        variants[name] = stored_objects.chosen(rendered, _selected(rendered, setting, declared))
+        if finding := next(credentials.in_objects(variants[name]), None):
+            raise Refused(finding)
+    return {stored_objects.FILE: stored_objects.encode(variants)}
+
+
+def _rendered(tree: Tree, source: Source, setting: Setting, namespace: str, declared: Declared) -> Rendering:
+    rendered = rendering.render(tree, source, setting.release, namespace, declared.helm_tests)
+    if tree.is_stored:
+        return rendered
+    objects = credentials.without_replaced(rendered.objects, setting, declared.variables)
+    again = credentials.without_replaced(rendered.again, setting, declared.variables)
+    return replace(rendered, objects=objects, again=again)
+
+
+def _tried(tree: Tree, source: Source, setting: Setting, namespace: str, declared: Declared) -> Rendering | Refused:
+    try:
+        return _rendered(tree, source, setting, namespace, declared)
+    except Refused as error:
+        return error
+
+
+def _selected(rendered: Rendering, setting: Setting, declared: Declared) -> Selection:
+    return selection.select(rendered, setting, declared.variables, declared.routed, declared.helm_tests)
+
+
+def _judged(
+    results: Mapping[str, Rendering | Refused],
+    setting: Setting,
+    namespace: str,
+    declared: Declared,
+    is_stored: bool,
+) -> Loaded:
+    """``is_stored``: the objects are in the registry already, and a stricter search must not stop a rollback."""
     variants: dict[str, Parts] = {}
     seen: dict[Finding, list[str]] = {}
-    renderings = []
-    for name, source in setting.sources.items():
-        try:
-            rendered = rendering.render(tree, source, setting.release, namespace, declared.helm_tests)
-        except Refused as error:
-            findings = list(error.findings)
+    for name, rendered in results.items():
+        if isinstance(rendered, Refused):
+            findings = list(rendered.findings)
         else:
-            renderings.append(rendered)
-            selected = selection.select(
-                rendered,
-                setting,
-                tree.files,
-                declared.variables,
-                declared.routed,
-                declared.helm_tests,
-            )
+            selected = _selected(rendered, setting, declared)
             assigned, faults = parts.assign(selected, setting, declared)
             variants |= {name: assigned} if assigned else {}
-            findings = [*selected.findings, *faults]
+            findings = [*selected.findings, *faults, *_of_installation(rendered, selected, setting)]
             findings += addresses.check(selected, setting, declared, namespace) if assigned else []
+            findings += () if is_stored else credentials.in_objects(stored_objects.chosen(rendered, selected))
         for finding in dict.fromkeys(findings):
             seen.setdefault(finding, []).append(name)
-    found = [_with_variants(finding, names) for finding, names in seen.items()]
-    found += (_with_way_out(finding, setting) for finding in credentials.in_files(tree.files))
-    if len(renderings) == len(setting.sources):
-        found += _idle_omissions(setting, [each for rendered in renderings for each in rendered.objects])
-        found += files.unread_folders(tree, setting)
-    return Loaded(variants, [replace(each, file=each.file and tree.shown(each.file)) for each in found])
+    return Loaded(variants, [_with_variants(finding, names) for finding, names in seen.items()])
 
 
-def described(setting: Setting, folder: Path) -> dict[str, bytes]:
-    """Return the files by their names in the service's description. Raise ``InvalidInput`` if one is refused."""
-    taken = files.of_all_variants(Tree(folder), setting)
-    if finding := next(credentials.in_files(taken), None):
-        raise Refused(finding)
-    return {stored_name(path): content for path, content in taken.items()}
-
-
-def _with_way_out(credential: Finding, setting: Setting) -> Finding:
-    """A bundled database often has its password in a file of its own, which then needs no change."""
-    if setting.sources[""].tool is not Tool.PLAIN:
-        return credential
-    return replace(credential, hint=f"{credential.hint}. Or list under `files` only those that the service needs")
+def _of_installation(rendered: Rendering, selected: Selection, setting: Setting) -> Iterator[Finding]:
+    kept, others = ({each.title for each in found} for found in (selected.kept, selected.others))
+    for each in rendered.at_install:
+        if each.title in kept:
+            hint = "let its first steps run at each start, or as the migration"
+            yield each.warning("differs when the chart is installed, but each release is an upgrade", hint)
+        elif each.title not in others and not setting.omits(each.kind, each.name):
+            hint = f"if the service needs it, remove its condition; otherwise {each.omission}"
+            yield each.warning("exists only when the chart is installed, so no release has it", hint)
 
 
 def _with_variants(finding: Finding, names: Sequence[str]) -> Finding:

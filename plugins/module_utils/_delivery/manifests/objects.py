@@ -11,10 +11,15 @@ from datetime import date
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RENDERED, Unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import shapes
 
+NAMESPACE = "the-namespace-of-slipway"
+"""Stands for the namespace in the objects of a service spec, which serve all environments."""
+_KIND = re.compile(r"^[\"']?kind[\"']? *:", re.MULTILINE)
 _START = re.compile(r"^(?=---(?:[ \t\r]|$))", re.MULTILINE)
 
 
@@ -105,24 +110,36 @@ def parse(text: str, file: str, line: int = 1) -> Iterator[Found]:
         raise Refused(Finding(file, "", error.message, "", line)) from None
     for value in values:
         if value is not None:
-            yield from _flattened(_plain(value), file, line)
+            yield from _flattened(value, file, line)
+
+
+def lacks_separator(text: str, file: str, line: int) -> Iterator[Finding]:
+    """Without it, the keys of an object replace those of the one before."""
+    if len(_KIND.findall(text)) > 1:
+        yield Finding(file, "", "this document has several objects", "write a line --- between them", line)
 
 
 def _flattened(value: Any, file: str, line: int) -> Iterator[Found]:
     kind = below(value).get("kind")
     if isinstance(kind, str) and kind.endswith("List") and isinstance(value.get("items"), list):
-        for item in value["items"]:
+        for item in filter(None, value["items"]):
             yield from _flattened(item, file, line)
     elif isinstance(kind, str) and below(value, "metadata"):
-        yield Found(value, file, line)
+        yield Found(_plain(value, shapes.KINDS.get(kind, {})), file, line)
     else:
         hint = "give it `kind` and `metadata`, or list only the manifests under `files`"
         raise Refused(Finding(file, "", "this document is no object of Kubernetes", hint, line))
 
 
-def _plain(value: Any) -> Any:
+def _plain(value: Any, shape: Schema) -> Any:
+    """A null is a field that is not set. In a map or a list of texts, it is the empty text."""
     if isinstance(value, dict):
-        return {str(key): _plain(each) for key, each in value.items() if each is not None}
+        fields, entry = below(shape, "properties"), dict(below(shape, "additionalProperties"))
+        kept = [key for key, each in value.items() if each is not None or entry.get("type") == "string"]
+        return {str(key): _plain(value[key], fields.get(key, entry)) for key in kept}
     if isinstance(value, list):
-        return [_plain(each) for each in value if each is not None]
+        item = shape.get("items", {})
+        return [_plain(each, item) for each in value if each is not None or item.get("type") == "string"]
+    if value is None:
+        return ""
     return str(value) if type(value) is date else value

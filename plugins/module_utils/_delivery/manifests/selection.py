@@ -7,13 +7,13 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, credentials, ingress_rules, pods, shapes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, pods, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Tool
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
 _HOOK = "helm.sh/hook"
 _BEFORE = {"pre-install", "pre-upgrade"}
@@ -41,7 +41,6 @@ class Selection:
 def select(
     rendering: Rendering,
     setting: Setting,
-    files: Mapping[str, bytes],
     variables: Collection[str],
     routed: Collection[str] = (),
     with_tests: bool = False,
@@ -57,7 +56,7 @@ def select(
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
     traffic = _traffic(found, kept, setting, routed)
     findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
-    findings += _of_omitted([each for each in found if each not in kept], wanted, setting, files, traffic)
+    findings += _of_omitted([each for each in found if each not in kept], wanted, traffic)
     sound = []
     for each in kept:
         faults = [each.refusal(*fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
@@ -113,18 +112,10 @@ def _traffic(found: Sequence[Found], kept: Sequence[Found], setting: Setting, ro
     return advice.Traffic(own, ingress_rules.all_rules(found), with_pods, own_services, routed)
 
 
-def _of_omitted(
-    others: Sequence[Found],
-    wanted: Sequence[Found],
-    setting: Setting,
-    files: Mapping[str, bytes],
-    traffic: advice.Traffic,
-) -> Iterator[Finding]:
+def _of_omitted(others: Sequence[Found], wanted: Sequence[Found], traffic: advice.Traffic) -> Iterator[Finding]:
     for each in others:
         if each not in wanted:
             yield from advice.about_omitted(each, traffic)
-        if each.kind == "Secret" and setting.sources[""].tool is not Tool.PLAIN:  # plain files show their Secrets
-            yield from credentials.in_secret(each, files)
 
 
 def _in_todays_version(found: Found) -> Found:
@@ -196,7 +187,7 @@ def _unstable(wanted: Sequence[Found], again: Sequence[Found]) -> Iterator[Findi
     second = {json.dumps(each.body, default=str) for each in again}
     for each in wanted:
         if each.kind in shapes.KINDS and json.dumps(each.body, default=str) not in second:
-            hint = "set values in place of the random ones and the dates, or switch off the object that has them"
+            hint = "set values in place of random ones, dates and those computed from the namespace, or omit the object"
             yield each.refusal("", "differs between two renderings of the same files", hint)
 
 

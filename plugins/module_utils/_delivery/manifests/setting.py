@@ -14,6 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.sc
 
 KEY = "manifests"
 PATH = ("metadata", "slipway", KEY)
+KUBERNETES = "1.36"
+"""The version that a chart sees by default. A rendering serves all environments, so no cluster is asked."""
 
 
 class Tool(Enum):
@@ -29,6 +31,7 @@ _PLACES: Schema = {"type": "array", "minItems": 1, "items": _PLACE, "x-expected"
 _SOURCE: Schema = {
     "chart": _PLACE,
     "values": _PLACES,
+    "kubernetes": text('a version in quotes, for example "1.33"', pattern=r"^1\.[0-9]{2}(\.[0-9]{1,3})?$"),
     "kustomize": _PLACE,
     "files": {"if": {"type": "array"}, "then": _PLACES, "else": _PLACE},
 }
@@ -58,6 +61,7 @@ class Source:
     tool: Tool
     paths: tuple[str, ...]
     values: tuple[str, ...] = ()
+    kubernetes: str = KUBERNETES
 
 
 @dataclass(frozen=True)
@@ -100,4 +104,5 @@ def _source(written: Mapping[str, Any], variant: Mapping[str, Any]) -> Source:
     places = variant.get(tool.value, written[tool.value])
     paths = [places] if isinstance(places, str) else places
     values = variant.get("values", written.get("values", ()))
-    return Source(tool, tuple(map(posixpath.normpath, paths)), tuple(map(posixpath.normpath, values)))
+    kubernetes = variant.get("kubernetes", written.get("kubernetes", KUBERNETES))
+    return Source(tool, tuple(map(posixpath.normpath, paths)), tuple(map(posixpath.normpath, values)), kubernetes)

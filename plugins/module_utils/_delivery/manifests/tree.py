@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read files from the service's repository, or from its description. Paths are relative to the folder of score.yaml.
+"""Read files from the service's repository. Paths are relative to the folder of score.yaml.
 
-A description has no files outside its own folder. So it keeps ``../deploy/app.yaml`` as
-``.slipway-manifests/1/deploy/app.yaml``: the number counts the steps upwards.
+A stored service spec may have source files instead of rendered objects. It has no files outside its own folder, so it
+keeps ``../deploy/app.yaml`` as ``.slipway-manifests/1/deploy/app.yaml``: the number counts the steps upwards.
 """
 
 from __future__ import annotations
@@ -44,13 +44,13 @@ class Tree:
     def __init__(self, folder: Path) -> None:
         self.files: dict[str, bytes] = {}
         self._folder = folder.resolve()
-        self._is_description = (self._folder / STORED).is_dir()
+        self.is_stored = (self._folder / STORED).is_dir()
         self._top, self._ignored = _repository(self._folder)
         self._size = self._visits = 0
 
     def shown(self, path: str) -> str:
         """Return the name of a file for a message."""
-        return path if self._is_description else os.path.normpath(self._folder / path)
+        return path if self.is_stored else os.path.normpath(self._folder / path)
 
     def is_folder(self, path: str) -> bool:
         return self._checked(path).is_dir()
@@ -86,7 +86,7 @@ class Tree:
     def _checked(self, path: str) -> Path:
         if path.count("/") > _DEEPEST:
             raise Refused(Finding(path, "", "this path is too deep", "remove the link that leads to a folder above it"))
-        written = self._folder / (stored_name(path) if self._is_description else path)
+        written = self._folder / (stored_name(path) if self.is_stored else path)
         real = Path(os.path.realpath(os.path.normpath(written)))
         if path.startswith("/") or not real.is_relative_to(self._top):
             where, way = "repository", "copy the files into it"

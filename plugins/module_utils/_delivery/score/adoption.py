@@ -66,6 +66,12 @@ def refusals(workload: Workload, namespace: str) -> list[Problem]:
     return _placed(workload, [each for each in findings if each.refuses])
 
 
+def described(workload: Workload) -> dict[str, bytes]:
+    """Return the files that the service spec has for the team's own manifests, if there are any."""
+    written = setting.read(workload.metadata)
+    return load.described(written, workload.folder, _declared(workload)) if written else {}
+
+
 def _declared(workload: Workload) -> Declared:
     """The inventory's variables do not count, since the verdict must hold in every environment."""
     return Declared(

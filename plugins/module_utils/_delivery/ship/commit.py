@@ -109,7 +109,7 @@ def _is_read(service: Listed, folder: Path, file: Path) -> bool:
         rules = ignore.read(folder, containerfile)
         if file == ignore.find(folder, containerfile) or name == containerfile or not ignore.ignored(rules, name):
             return True
-        return name in service.description().files
+        return name in service.own_files()
     except (SlipwayError, OSError, ValueError, LookupError, TypeError, AttributeError):
         return True
 

@@ -11,7 +11,6 @@ from dataclasses import replace
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import (
     advice,
-    credentials,
     files,
     ingress_rules,
     load,
@@ -169,7 +168,7 @@ def _refused(draft: Draft, found: Rendered) -> list[Found]:
     """Return the objects that no release takes, and the hooks that are no known migration."""
     refused: dict[str, Found] = {}
     for rendering in found.renderings.values():
-        selected = selection.select(rendering, _setting(draft), {}, ())
+        selected = selection.select(rendering, _setting(draft), ())
         subjects = {finding.subject for finding in selected.findings if finding.refuses}
         refused |= {each.title: each for each in selected.others if each.title in subjects}
         hooks = [each for each in selected.kept if each.kind == "Job"]
@@ -247,7 +246,6 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
             draft.question(Topic.PROCESSES, f"Does anything call {each.title}?", evidence, Answer("No"), apart)
         else:
             draft.ask(each.file, each.title, f"is omitted: {about[0].message}")
-    _drop_idle_files(draft, found, key)
     findings = _findings(draft)
     _offer_waiver(draft, findings)
     for finding in findings:
@@ -267,41 +265,6 @@ def _offer_waiver(draft: Draft, findings: Sequence[Finding]) -> None:
         if guards and asked.text == exposure.question(draft):
             answers = [replace(each, lines={**each.lines, **waiver}) if each.text.startswith("Yes") else each for each in asked.answers]
             draft.questions[place] = replace(asked, answers=tuple(answers))
-
-
-def _drop_idle_files(draft: Draft, found: Rendered, key: Data) -> None:
-    """The files travel to the registry. So if a plain one with only omitted objects has a credential, drop all such."""
-    if found.sources[""].tool is not Tool.PLAIN:
-        return
-    tree, written = Tree(draft.project.folder.root), _setting(draft)
-    paths = {name: files.take(tree, source) for name, source in found.sources.items()}
-    selections = [selection.select(rendering, written, {}, ()) for rendering in found.renderings.values()]
-    kept = [each for selected in selections for each in selected.kept]
-    dropped = {each.file for each in found.objects} - {each.file for each in kept}
-    sensitive = dropped & _with_credentials(found, tree)
-    if not sensitive:
-        return
-    for name, taken in paths.items():
-        if dropped.intersection(taken):
-            (key["variants"][name] if name else key)["files"] = [path for path in taken if path not in dropped]
-    why = "has a credential, so `files` lists only those with objects that the service keeps"
-    for file in sorted(sensitive):
-        draft.note("", file, why)
-    key["omit"] = list(dict.fromkeys([*key["omit"], *_orphans(found, kept, dropped)]))
-    idle = {finding.message.partition(" ")[0] for finding in _findings(draft) if finding.subject == "omit"}
-    key["omit"] = [name for name in key["omit"] if name not in idle]
-
-
-def _with_credentials(found: Rendered, tree: Tree) -> set[str]:
-    with_secrets = {each.file for each in found.of_kind("Secret")}
-    return with_secrets | {finding.file for finding in credentials.in_files(tree.files)}
-
-
-def _orphans(found: Rendered, kept: Sequence[Found], dropped: set[str]) -> list[str]:
-    """An object that went with its workload must be named once the workload's file is gone."""
-    gone = [each for each in found.objects if each.file in dropped and pods.template(each)]
-    staying = [each for each in found.of_kind(*_OF_A_WORKLOAD) if each not in kept and each.file not in dropped]
-    return [each.title for each in staying if any(pods.belongs(each, workload) for workload in gone)]
 
 
 def _make_safe(draft: Draft, found: Rendered, omitted: set[str]) -> None:

@@ -16,7 +16,6 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed, listed
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import written_name
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.monitoring_files import FOLDER
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore, source
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.context import Context
@@ -128,8 +127,8 @@ def read(score: Path, syncs: bool) -> Service:
     with suppress(*_UNREADABLE):
         service = replace(service, migration=_command(found.data["metadata"].get("slipway", {}).get("migrate")))
         service = _built(service, found, syncs) if found.built else service
-        described = map(written_name, found.description().files)
-        service = replace(service, own=service.own | {_at(path.parent, name) for name in described})
+        described = {_at(path.parent, name) for name in found.own_files()}
+        service = replace(service, own=service.own | described | set(filter(Path.is_file, found.manifest_paths())))
     return service
 
 

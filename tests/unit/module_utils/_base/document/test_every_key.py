@@ -136,7 +136,7 @@ metadata:
   slipway:
     manifests:
       {chart: chart, image: registry.example.com/acme/board, release: news, main: news-web, omit: [Ingress],
-       variants: {prod: {values: [values-prod.yaml]}}}
+       kubernetes: "1.33", variants: {prod: {values: [values-prod.yaml]}}}
     smoke: {helmTests: true}
 containers: {web: {image: "."}}
 service: {ports: {http: {port: 80, targetPort: 8080}}}

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files come from the repository alone, and travel in the service's description."""
+"""The files come from the repository alone, and only their objects travel in the service's description."""
 
 from __future__ import annotations
 
@@ -9,11 +9,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OWN_FILES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
-from support.own_manifests import deployment, put, refusal, render, repository, service
+from support import score, stored
+from support.own_manifests import check, deployment, pod, put, refusal, render, repository, service, thing
 
 
 @pytest.fixture
@@ -74,7 +77,7 @@ def test_without_a_repository_the_services_folder_is_the_limit(tmp_path: Path) -
 
 
 def test_the_size_is_limited(top: Path) -> None:
-    put(top, {"deploy/large.yaml": "# a\n" * 140_000})
+    put(top, {"deploy/large.yaml": "# a\n" * (OWN_FILES.size // 4 + 1)})
     assert "the manifests exceed" in refusal(shop(top))
 
 
@@ -89,7 +92,6 @@ def test_the_size_is_limited(top: Path) -> None:
         ("helmCharts: [{name: a}]", "name the chart under `chart`"),
         ("generators: [plugin.yaml]", "it can run a plugin"),
         ("transformers: [plugin.yaml]", "rendering runs no plugin"),
-        ("secretGenerator: [{name: a}]", "metadata.slipway.secrets"),
     ],
 )
 def test_an_overlay_fetches_nothing_and_runs_nothing(top: Path, text: str, expected: str) -> None:
@@ -97,9 +99,43 @@ def test_an_overlay_fetches_nothing_and_runs_nothing(top: Path, text: str, expec
     assert expected in refusal(service(top / "services" / "shop", key={"kustomize": "."}))
 
 
-def test_a_chart_has_no_archive_and_no_circle(top: Path) -> None:
-    put(top, {"chart/Chart.yaml": "name: shop", "chart/charts/redis.tgz": "", "chart/files/.keep": ""})
-    item = service(top / "shop", key={"chart": "../chart"})
-    assert "unpack it" in refusal(item)
+def test_a_chart_has_no_circle(top: Path) -> None:
+    put(top, {"chart/Chart.yaml": "name: shop", "chart/files/.keep": ""})
     (top / "chart" / "files" / "again").symlink_to(".")
-    assert "too deep" in refusal(item)
+    assert "too deep" in refusal(service(top / "shop", key={"chart": "../chart"}))
+
+
+def test_comments_and_omitted_objects_never_travel(top: Path) -> None:
+    item = shop(top, omit=["Secret", "Service", "Deployment/db"])
+    web = thing("Service", "web", spec={"selector": {"app": "shop"}, "loadBalancerIP": "203.0.113.7"})
+    put(top, {"deploy/web.yaml": [web]})
+    before = checkout.listed([item], top)[0].description()
+    omitted = [thing("Secret", "db", stringData={"password": "xK3vQ9mZ2rT7"}), deployment("db", {"image": "mongo:8"})]
+    commented = f"# password: xK3vQ9mZ2rT7\n---\n{yaml.safe_dump(deployment())}"
+    put(top, {"deploy/db.yaml": omitted, "deploy/all.yaml": commented})
+    check(item)
+    assert checkout.listed([item], top)[0].description() == before
+    assert b"203.0.113.7" not in b"".join(before.files.values())
+
+
+def test_stored_objects_of_version_1_still_give_their_deployment(tmp_path: Path) -> None:
+    example = stored.read("own-objects-1.json")
+    opened = bundle.decode(example["content"].encode())
+    item = {"source": str(Kept(None, tmp_path).unpack(opened.description)), "variant": "prod"}
+    assert (opened.hash, checkout.listed([item], tmp_path)[0].description()) == (example["hash"], opened.description)
+    now, then = score.only(render(item), "Deployment")["spec"], example["deployment"]["spec"]
+    assert (now["replicas"], now["selector"]) == (3, then["selector"])
+    assert {"name": "PLACE", "value": "hello"} in now["template"]["spec"]["containers"][0]["env"]
+
+
+def test_a_missing_separator_loses_no_object(top: Path) -> None:
+    put(top, {"deploy/all.yaml": "".join(map(yaml.safe_dump, [deployment("shop-worker"), deployment()]))})
+    assert "write a line --- between them" in refusal(shop(top))
+
+
+def test_an_empty_value_keeps_its_place(top: Path) -> None:
+    container = {"args": ["--prefix", None], "envFrom": [{"configMapRef": {"name": "a"}}], "resources": None}
+    put(top, {"deploy/all.yaml": [deployment(container=container), thing("ConfigMap", "a", data={"PREFIX": None})]})
+    rendered = render(shop(top))
+    assert score.only(rendered, "ConfigMap")["data"] == {"PREFIX": ""}
+    assert pod(rendered)["containers"][0]["args"] == ["--prefix", ""]

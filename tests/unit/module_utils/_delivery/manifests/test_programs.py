@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
 from support import score, stored
-from support.own_manifests import BOARD, check, deployment, pod, put, refusal, render, repository, service, thing
+from support.own_manifests import BOARD, chart, check, deployment, pod, put, refusal, render, repository, service, thing, with_annotation
 from support.pod_security import violations
 
 pytestmark = pytest.mark.slow
@@ -27,19 +27,6 @@ pytestmark = pytest.mark.slow
 def programs() -> None:
     if not all(map(fetch.answers, ("helm", "kustomize"))):
         pytest.skip("the pinned Helm or Kustomize is not available on this machine")
-
-
-def chart(folder: Path, templates: dict[str, Any], values: str = "", **key: Any) -> dict[str, Any]:
-    files = {"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "values.yaml": values}
-    files |= {f"templates/{name}": text for name, text in {"web.yaml": [deployment()], **templates}.items()}
-    put(folder / "chart", files)
-    return service(folder, key={"chart": "chart", **key})
-
-
-def with_annotation(action: str) -> str:
-    written = deployment()
-    written["metadata"]["annotations"] = {"note": "HERE"}
-    return yaml.safe_dump(written).replace("HERE", f"{{{{ {action} | quote }}}}")
 
 
 def test_a_chart_gives_service_worker_job_and_migration() -> None:
@@ -53,7 +40,7 @@ def test_a_chart_gives_service_worker_job_and_migration() -> None:
 
 
 @pytest.mark.parametrize("name", ["score.yaml", "score-kustomize.yaml"])
-def test_the_description_gives_the_same_objects_for_prod(tmp_path: Path, name: str) -> None:
+def test_the_description_gives_the_same_objects_for_prod(tmp_path: Path, name: str, monkeypatch) -> None:
     shutil.copytree(BOARD, tmp_path / "repository" / "deploy")
     repository(tmp_path / "repository")
     text = re.sub("(chart|kustomize): ", r"\1: ../deploy/", (BOARD / name).read_text())
@@ -61,6 +48,7 @@ def test_the_description_gives_the_same_objects_for_prod(tmp_path: Path, name: s
     item = {"source": str(tmp_path / "repository" / "board"), "variant": "prod"}
     wanted, description = render(item), checkout.listed([item], tmp_path)[0].description()
     shutil.rmtree(tmp_path / "repository")
+    monkeypatch.delattr(fetch, "pinned_or_installed")  # a promotion needs neither Helm nor Kustomize
     assert render(item | {"source": str(Kept(None, tmp_path).unpack(description))}).definitions == wanted.definitions
     assert wanted.services["board"]["replicas"] == 3
 
@@ -70,13 +58,16 @@ def test_a_stored_service_spec_still_gives_its_deployment(tmp_path: Path, form: 
     example = stored.read("own-manifests-1.json")[form]
     opened = bundle.decode(example["content"].encode())
     assert opened.hash == example["hash"]
-    rendered = render({"source": str(Kept(None, tmp_path).unpack(opened.description))})
+    item = {"source": str(Kept(None, tmp_path).unpack(opened.description))}
+    [unpacked] = checkout.listed([item], tmp_path)
+    assert (unpacked.description(), unpacked.differences(opened.description)) == (opened.description, [])
+    rendered = render(item)
     now, then = score.only(rendered, "Deployment"), example["deployment"]
     assert (now["spec"]["replicas"], now["spec"]["selector"]) == (2, then["spec"]["selector"])
     assert now["metadata"]["annotations"][labels.WRITTEN_IN] == then["metadata"]["annotations"][labels.WRITTEN_IN]
 
 
-@pytest.mark.parametrize("action", ["randAlphaNum 20", "now | unixEpoch"])
+@pytest.mark.parametrize("action", ["randAlphaNum 20", "now | unixEpoch", ".Release.Namespace | b64enc"])
 def test_a_chart_must_give_the_same_objects_twice(tmp_path: Path, action: str) -> None:
     said = refusal(chart(tmp_path, {"web.yaml": with_annotation(action)}))
     assert "chart/templates/web.yaml:1:1: Deployment/shop: differs between two renderings" in said
@@ -108,13 +99,21 @@ def test_a_library_chart_in_the_repository_travels_with_the_description(tmp_path
     assert score.only(rendered, "Deployment")["metadata"]["annotations"]["note"] == "shared"
 
 
-def test_an_omitted_secret_may_be_generated_but_not_written(tmp_path: Path) -> None:
-    value = "{{ .Values.a | default (randAlphaNum 20) | b64enc }}"
-    secret = yaml.safe_dump(thing("Secret", "db", data={"a": "HERE"})).replace("HERE", value)
-    check(chart(tmp_path, {"secret.yaml": secret}, omit=["Secret"]))
-    said = refusal(chart(tmp_path, {"secret.yaml": secret}, "a: open-sesame", omit=["Secret"]))
-    assert "Secret/db data.a: has its value from the files" in said
-    assert "sesame" not in said
+def test_the_value_of_an_omitted_secret_never_travels(tmp_path: Path) -> None:
+    secret = yaml.safe_dump(thing("Secret", "db", stringData={"a": "HERE"})).replace("HERE", "{{ .Values.password }}")
+    item = chart(tmp_path, {"secret.yaml": secret}, "password: open-sesame", omit=["Secret"])
+    check(item)
+    assert b"sesame" not in b"".join(checkout.listed([item], tmp_path)[0].description().files.values())
+
+
+def test_an_overlay_may_generate_a_secret_and_have_a_file_in_utf_16(tmp_path: Path) -> None:
+    overlay = {"resources": ["all.yaml"], "secretGenerator": [{"name": "db", "envs": ["ignored.env"]}]}
+    put(tmp_path, {"k8s/kustomization.yaml": [overlay]})
+    web = deployment(container={"envFrom": [{"secretRef": {"name": "db"}}]})
+    (tmp_path / "k8s/all.yaml").write_text(yaml.safe_dump_all([web, deployment("shop-worker")]), "utf-16")
+    assert "add Secret/db to `omit`" in refusal(service(tmp_path, key={"kustomize": "k8s"}))
+    rendered = render(service(tmp_path, key={"kustomize": "k8s", "omit": ["Secret/db"], "main": "shop"}))
+    assert {parts.process_of(each) for each in rendered.definitions} == {"", "worker"}
 
 
 def test_tests_are_dropped_and_other_hooks_and_definitions_refused(tmp_path: Path) -> None:

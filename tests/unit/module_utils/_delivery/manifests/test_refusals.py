@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import credentials
 from support import score
 from support.own_manifests import IMAGE, check, deployment, put, refusal, render, service, thing
 
@@ -208,41 +207,6 @@ def test_the_inventory_cannot_ask_for_a_canary(tmp_path: Path) -> None:
     assert "can't have the strategy canary" in refusal(
         service(tmp_path, [deployment()]) | {"rollout": {"strategy": "canary"}},
     )
-
-
-VALUE = "xK3vQ9mZ2rT7wB5n"
-
-
-@pytest.mark.parametrize(
-    "objects",
-    [
-        [deployment(), thing("Secret", "db", stringData={"anything": VALUE})],
-        [deployment(container={"env": [{"name": "DB_PASSWORD", "value": VALUE}]})],
-        [deployment(container={"env": [{"name": "URL", "value": f"postgres://shop:{VALUE}@db/shop"}]})],
-        [deployment(container={"args": ["--api-token", VALUE]})],
-        [deployment(), thing("ConfigMap", "omitted", data={"app.ini": f"password = {VALUE}\n"})],
-    ],
-)
-def test_a_credential_is_refused_also_if_omitted_and_is_never_quoted(tmp_path: Path, objects: list[Any]) -> None:
-    said = refusal(service(tmp_path, objects, {"omit": ["Secret", "ConfigMap"]}))
-    assert "credential" in said
-    assert VALUE not in said
-
-
-@pytest.mark.parametrize(
-    ("text", "is_credential"),
-    [
-        ("apiKey: abcdefghijklmnopqrstuvwxyz", True),
-        ("secretKey: supersecret", True),
-        (f"# password: {VALUE}", True),
-        (f'password: {{{{ .Values.password | default "{VALUE}" }}}}', True),
-        ("password: {{ .Values.password | quote }}", False),
-        ("# password: write yours here", False),
-        ("auth: {existingSecret: db, userPasswordKey: postgres-password, secretKey: password}", False),
-    ],
-)
-def test_the_name_of_a_secret_is_no_credential(text: str, is_credential: bool) -> None:
-    assert bool(list(credentials.in_files({"values.yaml": text.encode()}))) == is_credential
 
 
 def places(value: Any) -> Iterator[tuple[Any, Any]]:

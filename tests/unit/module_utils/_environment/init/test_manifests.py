@@ -201,7 +201,7 @@ def test_a_bundled_database_becomes_a_resource_and_no_password_is_copied(tmp_pat
     main = deployment(container={"env": list(map(entry, values))})
     app = init(tmp_path, main, files={"k8s/db.yaml": text(*database)})
     score = app.score()
-    assert key(score)["files"] == ["k8s/all.yaml"]
+    assert key(score)["files"] == "k8s"
     assert score["containers"]["app"]["variables"] == {"STORE": "${resources.db.uri}"}
     assert (score["metadata"]["slipway"]["secrets"], topics(app)) == (["STRIPE_KEY"], ["data"])
     assert not any(word in f"{score}{app.said}" for word in ("Tr0ub4dor", "Corr3ctHorse"))
@@ -348,12 +348,12 @@ def test_a_server_beside_other_programs_needs_a_sign_of_use(tmp_path, container,
 
 
 @pytest.mark.parametrize("file_of_the_service", ["k8s/all.yaml", "k8s/db-service.yaml"])
-def test_a_file_with_a_credential_and_only_omitted_objects_is_left_out(tmp_path, file_of_the_service):
+def test_the_credential_of_an_omitted_object_needs_no_change(tmp_path, file_of_the_service):
     server = deployment("db", {"image": "postgres:17", "env": [{"name": "POSTGRES_PASSWORD", "value": "Tr0ub4dor"}]})
     objects = {"k8s/all.yaml": [deployment()], "k8s/db.yaml": [server]}
     objects.setdefault(file_of_the_service, []).append(service("db"))
     app = init(tmp_path, files={name: text(*each) for name, each in objects.items()})
-    assert (key(app.score())["files"], topics(app)) == (["k8s/all.yaml"], ["data"])
+    assert (key(app.score())["files"], topics(app)) == ("k8s", ["data"])
 
 
 def test_the_advice_for_the_memory_of_java_fits_score_yaml(tmp_path):

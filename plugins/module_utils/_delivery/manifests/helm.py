@@ -1,0 +1,118 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Render a chart once for all environments: without a cluster, and with a placeholder for the namespace."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, values_schema
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import UNCHECKED_VALUES
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Refused
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.programs import Program
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source
+
+_UPGRADE, _WITHOUT_SCHEMA = "--is-upgrade", "--skip-schema-validation"
+_OTHER_NAMESPACE = "slipways-namespace"
+_ZONES = ("Etc/GMT+12", "Etc/GMT-14")
+"""These never have the same date, so two renderings differ if a chart writes it."""
+_KINDS = ",".join(f"{kind.api_version}/{kind.kind}" for kind in kinds.BUILT_IN.values())
+"""A cluster tells a chart of its kinds. Helm alone knows only their groups."""
+
+_ACTION = re.compile(r"\{\{(?!-? */\*)([^{}]{1,400})\}\}")
+_LOOKUP, _NOW = (re.compile(rf'(?<![\w.$"]){name}(?![\w."])') for name in ("lookup", "now"))
+_STEP = re.compile(r"\.Release\.Is(Install|Upgrade)")
+_BY_NAMESPACE = re.compile(
+    r'\b(eq|ne|contains|hasPrefix|hasSuffix) +(\$?\.Release\.Namespace +"[^"]|"[^"]+" +\$?\.Release\.Namespace)'
+    r"|\b(index|get|hasKey) +\$?\.Values\S* +\$?\.Release\.Namespace",
+)
+
+
+@dataclass(frozen=True)
+class Outputs:
+    """``again``: of another time and namespace. ``at_install``: of an installation, if the chart tells that apart."""
+
+    first: str
+    again: str
+    at_install: str = ""
+    findings: Sequence[Finding] = ()
+
+
+def render(contents: Mapping[str, bytes], source: Source, release: str, with_tests: bool) -> Outputs:
+    """Render an upgrade, which is what each release but the first is. The outputs have ``NAMESPACE``."""
+    chart, visible = source.paths[0], dependencies.unpacked(contents)
+    helm = Program("helm", contents, chart)
+    arguments = [*_arguments(source, release, with_tests), f"--kube-version={source.kubernetes}"]
+    arguments += [f"--api-versions={_KINDS}", f"--namespace={NAMESPACE}"]
+    findings = list(_of_templates(visible, chart))
+    try:
+        first, of_schema = _validated(helm, [*arguments, _UPGRADE], visible)
+    except Refused as failed:
+        # Many charts of databases fail an upgrade that can't look up the password of their installation.
+        first, of_schema = _validated(helm, arguments, visible)
+        findings += _of_failed_upgrade(visible, chart, failed.findings[0])
+        at_install = ""
+    else:
+        at_install = helm.run([*arguments, _WITHOUT_SCHEMA], _ZONES[0]) if _using(_STEP, visible) else ""
+        arguments.append(_UPGRADE)
+    delay = 1.0 if _using(_NOW, visible) else 0.0
+    again = helm.run([*arguments, _WITHOUT_SCHEMA, f"--namespace={_OTHER_NAMESPACE}"], _ZONES[1], delay)
+    return Outputs(first, again.replace(_OTHER_NAMESPACE, NAMESPACE), at_install, [*findings, *of_schema])
+
+
+def render_stored(contents: Mapping[str, bytes], source: Source, release: str, namespace: str, with_tests: bool) -> str:
+    """Render the chart of a service spec that has source files, as it was when that spec was verified."""
+    arguments = [*_arguments(source, release, with_tests), "--kube-version=1.33.0", f"--namespace={namespace}"]
+    return Program("helm", contents, source.paths[0]).run([*arguments, _UPGRADE, _WITHOUT_SCHEMA])
+
+
+def _arguments(source: Source, release: str, with_tests: bool) -> list[str]:
+    # The option takes a list in CSV, where a comma in a name would begin another path.
+    values = ['--values="./{}"'.format(path.replace('"', '""')) for path in source.values]
+    tests = [] if with_tests else ["--skip-tests"]
+    return ["template", release, f"./{source.paths[0]}", "--include-crds", *tests, *values]
+
+
+def _validated(helm: Program, arguments: Sequence[str], visible: Mapping[str, bytes]) -> tuple[str, list[Finding]]:
+    """Values that the chart's schema refuses are a danger, which a team may waive."""
+    findings = list(values_schema.unusable(visible))
+    if not findings:
+        try:
+            return helm.run(arguments, _ZONES[0]), []
+        except Refused as error:
+            findings = list(error.findings)
+    output = helm.run([*arguments, _WITHOUT_SCHEMA], _ZONES[0])  # raises any other error again
+    name = posixpath.basename(posixpath.normpath(helm.file))
+    unchecked = (replace(each, hint=each.hint or "correct the values", refuses=False) for each in findings)
+    return output, [replace(each, danger=UNCHECKED_VALUES.name, waivable=(name,)) for each in unchecked]
+
+
+def _using(pattern: re.Pattern[str], contents: Mapping[str, bytes], folder: str = "") -> list[str]:
+    """Return the templates below a folder that have this in an action."""
+    paths = [path for path in contents if path.startswith(folder) and "templates/" in path]
+    actions = {path: _ACTION.findall(contents[path].decode(errors="replace")) for path in paths}
+    return [path for path in paths if not path.endswith("NOTES.txt") and any(map(pattern.search, actions[path]))]
+
+
+def _own_templates(chart: str) -> str:
+    """A team can't correct the templates of a subchart, and mostly omits its objects."""
+    return posixpath.normpath(f"{chart}/templates") + "/"
+
+
+def _of_templates(contents: Mapping[str, bytes], chart: str) -> Iterator[Finding]:
+    for path in _using(_LOOKUP, contents, _own_templates(chart)):
+        message = "`lookup` finds nothing, because the chart is rendered without a cluster"
+        yield Finding(path, "", message, "set a value instead", refuses=False)
+    for path in _using(_BY_NAMESPACE, contents, _own_templates(chart)):
+        message = "decides by the name of the namespace, but one rendering serves all environments"
+        yield Finding(path, "", message, "let it decide by a value, and set that under `variants` in score.yaml")
+
+
+def _of_failed_upgrade(contents: Mapping[str, bytes], chart: str, failure: Finding) -> Iterator[Finding]:
+    for path in _using(_STEP, contents, _own_templates(chart)):
+        message = f"would take each release for an installation, because as an upgrade, {failure.message}"
+        yield Finding(path, "", message, failure.hint or "correct the chart")
