@@ -181,7 +181,7 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= snapshot.restarted_at(pod)
     with_node = shut_down or ended_with_its_node(end)
     exits = [] if with_node else [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
-    found = exits or [*_probes(pod, status, spec, events)]
+    found = exits or [*_probes(pod, status, spec, events)] or [*_unfinished(pod, status, spec, label)]
     if with_node or status.get("ready"):  # it has not failed since, so only the timeout decides
         return [replace(each, grace=None) for each in found]
     return found
@@ -276,6 +276,14 @@ def _probes(pod: Object, status: Object, spec: Object, events: Sequence[Object])
     if message.endswith("connection refused") and not spec.get("startupProbe"):
         step += "; a program that starts slowly needs metadata.slipway.startupProbe: {tcpSocket: {port: PORT}}"
     yield _of(pod, f"{name.capitalize()}ProbeFailing", text, step, grace, container=status["name"], event=show(failed))
+
+
+def _unfinished(pod: Object, status: Object, spec: Object, label: str) -> Iterator[Finding]:
+    """Name a container that must end, but still runs. It may only be slow, so the timeout decides."""
+    policy = spec.get("restartPolicy") if label else pod["spec"].get("restartPolicy", "Always")
+    if policy != "Always" and "running" in (status.get("state") or {}):
+        step = "if its log shows that it waits, check that its host still exists; if it is only slow, raise the timeout"
+        yield _of(pod, "StillRunning", f"{label}has not ended yet", step, None, container=status["name"])
 
 
 def _of(pod: Object, reason: str, message: str, step: str, grace: float | None, *, container: str = "", event: str = "", previous: bool = False) -> Finding:

@@ -170,6 +170,24 @@ def test_time_is_up(api: KubeApi, client: Client, time: Any) -> None:
     assert "raise the timeout" in caught.value.message
 
 
+@pytest.mark.parametrize("is_sidecar", [False, True])
+def test_a_timeout_shows_an_init_containers_log(api: KubeApi, client: Client, time: Any, is_sidecar: bool) -> None:
+    def play(now: float) -> None:
+        status(api, 0)
+        pod(api, {"waiting": {"reason": "PodInitializing"}})
+        live = api.objects[f"{ROOT}/pods/db-0"]
+        live["spec"]["initContainers"] = [{"name": "await", **({"restartPolicy": "Always"} if is_sidecar else {})}]
+        live["status"]["initContainerStatuses"] = [{"name": "await", "state": {"running": {}}, "ready": False}]
+
+    time.on_sleep = play
+    api.logs[f"{ROOT}/pods/db-0/log"] = "Waiting for postgres\n"
+    with pytest.raises(NotReady) as caught:
+        bring(client, timeout=20)
+    shown = "(container await): init container has not ended yet", "    Waiting for postgres"
+    assert [text in caught.value.message for text in shown] == [not is_sidecar] * 2
+    assert caught.value.facts["expired"]
+
+
 def test_the_line_beats_while_nothing_changes(api: KubeApi, client: Client, time: Any) -> None:
     time.on_sleep = lambda now: status(api, 0)
     lines: list[str] = []
