@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import (
     building,
+    builds,
     commands,
     compose,
     connections,
@@ -30,6 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     keys,
     leftovers,
     losses,
+    manifest_files,
     mounts,
     one_time,
     own_manifests,
@@ -41,7 +43,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     variables,
     workers,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE, Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import PRIMARY, Declared
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
@@ -65,27 +67,36 @@ _FOR_A_SERVER = {
 }
 
 
-def describe(project: Project, choices: Choices) -> list[Draft]:
+def describe(project: Project) -> list[Draft]:
     """Manifests describe production, so they come first, unless an option names a part of another file."""
-    names_others = choices.files or choices.profiles or choices.keep or choices.skip
-    if choices.image and choices.manifests in ("", own_manifests.NONE):
-        raise InvalidInput("--image names an image of your manifests; add --manifests PATH")
-    if choices.manifests == own_manifests.NONE or (names_others and not choices.manifests):
-        return _translate(project, choices)
-    if names_others:
-        raise InvalidInput("--manifests does not go with --file, --profile, --keep or --skip; leave those out")
-    name = choices.name or label(project.folder.root.name)
-    project.hidden.public |= {name, project.folder.root.name}
-    draft = own_manifests.describe(project, name, choices)
-    return [draft] if draft else _translate(project, choices)
+    choices, folder = project.choices, project.folder
+    names_others = choices.file or choices.profile or choices.keep or choices.skip
+    names_manifests = choices.manifests not in ("", NONE) or choices.values or choices.image or choices.main
+    is_declined = names_others or choices.manifests == NONE
+    if names_manifests and is_declined:
+        others = "--manifests none, --file, --profile, --keep or --skip"
+        raise InvalidInput(f"--manifests PATH, --values, --image and --main do not go with {others}; choose one side")
+    name = choices.name or label(folder.root.name)
+    project.hidden.public |= {name, folder.root.name}
+    is_composed = compose.usual(folder) and not (builds.usual(project) or Source(folder, ".").language)
+    draft = None if is_declined or (is_composed and not names_manifests) else own_manifests.describe(project, name)
+    if names_manifests and not draft:
+        raise InvalidInput("--image and --main choose in your manifests, but init has found none; add --manifests PATH")
+    drafts = [draft] if draft else _translate(project, choices)
+    if choices.stage and all(each.ours.get("build", {}).get("target") != choices.stage for each in drafts):
+        raise InvalidInput(f"no Dockerfile that is built has the stage `{choices.stage}`; correct --stage")
+    builds.name_unused(project, matters=any(each.files or not each.source.below for each in drafts))
+    if choices.manifests != NONE:
+        manifest_files.name_unused(project)
+    return drafts
 
 
 def _translate(project: Project, choices: Choices) -> list[Draft]:
-    declared = declarations.read(project, choices.files, bool(choices.profiles))
-    files = [file for file in choices.files if not declarations.is_one(file)] or preferred.compose_files(project)
-    if choices.profiles and not files:
+    declared = declarations.read(project, choices.file, bool(choices.profile))
+    files = [file for file in choices.file if not declarations.is_one(file)] or preferred.compose_files(project)
+    if choices.profile and not files:
         raise InvalidInput(f"{project.folder.root} has no compose file; name one by --file, or leave --profile out")
-    found = compose.read(project.folder, files, choices.profiles, project.hidden) if files else compose.Application()
+    found = compose.read(project.folder, files, choices.profile, project.hidden) if files else compose.Application()
     known = {*found.services, *declared.services}
     for name in (name for name in (*choices.keep, *choices.skip) if name not in known):
         raise InvalidInput(
@@ -93,12 +104,12 @@ def _translate(project: Project, choices: Choices) -> list[Draft]:
         )
     found = declarations.joined(project, declared, found, [*choices.keep, *choices.skip])
     choices = replace(choices, keep=[*choices.keep, *declared.kept])
-    if not choices.files:
+    if not choices.file:
         preferred.env_files(project, found.services)
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     kinds = _kinds(project, found, choices)
-    has_program = _has_program(project, choices, declared)
+    has_program = _has_program(project, declared)
     groups = _groups(project, found, kinds, choices, name, has_program)
     project.absent = _absent(found, kinds) | declared.gone
     own = declarations.for_each(declared, groups)
@@ -128,13 +139,11 @@ def _make_safe(group: Group) -> None:
     leftovers.check(group)
 
 
-def _has_program(project: Project, choices: Choices, declared: Declared) -> bool:
+def _has_program(project: Project, declared: Declared) -> bool:
     """Tell whether the folder has a program that a compose file may lack. A proxy may serve a static site as it is."""
     if declared.services:  # Fly and Kamal name the program themselves
         return False
-    source = Source(project.folder, ".")
-    has_dockerfile = choices.dockerfile or source.first(*building.NAMES, *preferred.DOCKERFILES)
-    return bool(has_dockerfile) or source.language not in ("", "static")
+    return bool(builds.usual(project)) or Source(project.folder, ".").language not in ("", "static")
 
 
 def _prepare(
@@ -302,7 +311,7 @@ def _build_of(project: Project, each: Data, found: compose.Application, name: st
     can_build = source.language or source.first(*building.NAMES)
     if images.name_of(image) not in names or images.known(image).kind or not can_build:
         return None
-    has_dockerfile = choices.dockerfile or source.first(*building.NAMES)
+    has_dockerfile = choices.named_dockerfile or source.first(*building.NAMES)
     is_published = "/" in image and not MARK.search(image)
     if is_published and not has_dockerfile and not builders and _keeps_files(project, image, found):
         why = "runs as it is, because a new Containerfile might keep the data beside its volumes"
@@ -345,7 +354,7 @@ def _groups(
     _check_images(project, by_image, choices)
     members = [part for each in sorted(by_image.values(), key=_order) for part in _apart(project, each)]
     members, left_out = _divided(project, members)
-    groups = _beside_helpers(project, found, choices, name, members) if has_program else []
+    groups = _beside_helpers(project, found, name, members) if has_program else []
     is_alone = len(groups) + len(members) == 1
     for each in members:
         first = min(each, key=partial(_rank, each))
@@ -356,7 +365,7 @@ def _groups(
         groups.append(_group(draft, first, each, choices))
     for key, each in left_out.items():
         _ask_if_needed(groups[0].draft, key, each)
-    groups = groups or [_whole_folder(project, found, choices, name)]
+    groups = groups or [_whole_folder(project, found, name)]
     one_time.ask(groups[0].draft, steps)
     return groups
 
@@ -371,7 +380,6 @@ def _variable_for(server: str, found: compose.Application) -> str:
 def _beside_helpers(
     project: Project,
     found: compose.Application,
-    choices: Choices,
     name: str,
     members: Sequence[dict[str, Data]],
 ) -> list[Group]:
@@ -380,7 +388,7 @@ def _beside_helpers(
     are_helpers = all("build" not in helper and images.is_helper(helper["image"]) for helper in helpers.values())
     if not helpers or not are_helpers:
         return []
-    group = _whole_folder(project, found, choices, name)
+    group = _whole_folder(project, found, name)
     group.main["depends_on"] = {key: {} for key in helpers}
     for key in helpers:
         line = 'variables: {NAME: "${resources.RESOURCE.host}"}, for the resource of type service'
@@ -480,7 +488,7 @@ def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices)
     main, below = members[first], draft.source.below
     if below and not draft.project.folder.is_folder(below):
         raise InvalidInput(f"{place(below)}: the context {unmarked(below)} of {first} is no folder here; correct it")
-    if below and choices.dockerfile and (below == "." or choices.dockerfile.startswith(f"{below}/")):
+    if below and choices.named_dockerfile and (below == "." or choices.dockerfile.startswith(f"{below}/")):
         main["build"]["dockerfile"] = posixpath.relpath(f"/{choices.dockerfile}", f"/{below}")
     if not below:
         draft.container["image"], draft.image = main["image"], dockerfile.Image(main["image"])
@@ -488,10 +496,12 @@ def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices)
     return Group(draft, main, {key: each for key, each in members.items() if key != first}, name=first)
 
 
-def _whole_folder(project: Project, found: compose.Application, choices: Choices, name: str) -> Group:
+def _whole_folder(project: Project, found: compose.Application, name: str) -> Group:
     """The application is the folder itself. A compose file, if any, has only its servers."""
     source = Source(project.folder, ".")
-    if not (source.language or choices.dockerfile or source.first("Procfile", *building.NAMES, *preferred.DOCKERFILES)):
+    builds.require_a_program(project, [name])
+    build = builds.of_folder(project, name)
+    if not (source.language or "dockerfile" in build or source.first("Procfile")):
         more = f", or choose a profile of {', '.join(found.inactive)} by --profile" if found.inactive else ""
         raise InvalidInput(
             f"{project.folder.root} has no application that init knows: none in a compose file, no Dockerfile, no "
@@ -508,8 +518,6 @@ def _whole_folder(project: Project, found: compose.Application, choices: Choices
                 "the program gets PostgreSQL",
                 "--skip with that service, for MySQL",
             )
-    file = choices.dockerfile or source.first(*preferred.DOCKERFILES)
-    build = {"context": ".", **({"dockerfile": file} if file else {})}
     if not found.services:
         project.servers += connections.needed(draft)
     return Group(draft, {"build": build}, serves=True)
@@ -567,19 +575,16 @@ def _notes(project: Project, found: compose.Application, groups: Sequence[Group]
             project.notes.append(Note(where, key, reason.why, reason.instead, reason.matters))
     for name, each in found.inactive.items():
         project.notes.append(Note(place(name), name, "its profile is not chosen", f"--profile {each['profiles'][0]}"))
-    for file in [each for each in found.files if ".override." in each and not choices.files]:
+    for file in [each for each in found.files if ".override." in each and not choices.file]:
         why = "is merged, as Compose does; it may be meant for development"
         project.notes.append(Note("", file, why, f"--file {shlex.quote(found.files[0])} leaves it out"))
-    _unread(project, found, groups, members)
+    _unread(project, found, members)
 
 
-def _unread(project: Project, found: compose.Application, groups: Sequence[Group], members: Sequence[Data]) -> None:
+def _unread(project: Project, found: compose.Application, members: Sequence[Data]) -> None:
     unread = [each for each in project.folder.files if each not in found.files]
     if others := [each for each in unread if re.fullmatch(r".*compose[^/]*(?:/[^/]*)?\.ya?ml", each)]:
         project.notes.append(Note("", ", ".join(others[:8]), "not read", "--file FILE takes another compose file"))
-    others = [each for each in unread if re.search(r"Dockerfile[^/]*(?<!ignore)\Z|/Containerfile\Z", each)]
-    if others and any(group.draft.files for group in groups):
-        project.notes.append(Note("", ", ".join(others[:8]), "not read", "--dockerfile FILE builds with one of them"))
     if not any("env_file" in each for each in members) and ".env" in unread:
         why = "may be for development, so the program does not get its variables"
         line = "each one that production needs under `variables` or metadata.slipway.secrets"

@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     recipes,
     scripts,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, TARGET_PORT, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
@@ -45,11 +46,13 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
     """Read the Dockerfile, or write one. ``web``: the command of a Procfile."""
     folder, build = draft.project.folder, service["build"]
     named = joined(build["context"], build["dockerfile"]) if "dockerfile" in build else ""
-    file = named or folder.first(build["context"], *NAMES)
+    file = named or folder.first(build["context"], *(NAMES[:1] if draft.project.choices.dockerfile == NONE else NAMES))
     arguments = _arguments(draft, build.get("args", {}))
     if file:
         stages = dockerfile.stages(folder.text(file), file, arguments)
-        build = build | {"target": build.get("target") or _target(draft, file, stages)}
+        chosen = draft.project.choices.stage if draft.project.choices.stage.lower() in stages else ""
+        build = build | {"target": chosen or build.get("target") or _target(draft, file, stages)}
+        draft.project.used.add(file)
         draft.image = dockerfile.read(folder.text(file), file, build["target"], arguments)
         _settings(draft, build, file, arguments)
         _ask_about_image(draft, file, build["target"], stages)

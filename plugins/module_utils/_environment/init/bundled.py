@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
@@ -122,7 +123,7 @@ def environment(container: Mapping[str, Any], rendered: Rendered, file: str) -> 
 
 
 def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> None:
-    """Set the variables that led to a bundled server or came from a Secret. All others stay in the team's files."""
+    """Set the variables that led to a bundled server or hold a secret. All others stay in the team's files."""
     secret: set[str] = set()
     for workload in reversed(workloads):
         for container in filter(rendered.runs_ours, pods.containers(pods.spec(workload))):
@@ -132,6 +133,7 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
     for name, value in draft.given.items():
         draft.project.hidden.learn(name, value)
     draft.variables |= connections.replaced(draft, draft.given)
+    secret |= {name for name, value in draft.given.items() if detector.in_text(name, value) is detector.Level.NAMED}
     unset = [name for name in draft.given if name in secret and name not in draft.variables]
     draft.variables |= {name: draft.secret(name) for name in unset}
     connections.complete(draft, draft.given)

@@ -4,19 +4,40 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
+from pathlib import Path
+
+NONE = "none"
 
 
 @dataclass(frozen=True)
 class Choices:
-    """The options of the command. Paths count from the folder."""
+    """Each field has the name of its option. Paths count from the folder."""
 
+    manifests: str = ""
+    values: Sequence[str] = ()
     name: str = ""
-    files: Sequence[str] = ()
+    image: str = ""
+    main: str = ""
     dockerfile: str = ""
-    profiles: Sequence[str] = ()
+    stage: str = ""
+    file: Sequence[str] = ()
+    profile: Sequence[str] = ()
     keep: Sequence[str] = ()
     skip: Sequence[str] = ()
-    manifests: str = ""
-    image: str = ""
+    check: bool = False
+
+    @property
+    def named_dockerfile(self) -> str:
+        return "" if self.dockerfile == NONE else self.dockerfile
+
+    def command(self, folder: Path) -> str:
+        words = ["./slipway", "init", str(folder)]
+        for option, value in vars(self).items():
+            if value is True:
+                words.append(f"--{option}")
+            elif value:
+                words += [f"--{option}", value if isinstance(value, str) else ",".join(value)]
+        return shlex.join(words)

@@ -85,6 +85,11 @@ def stages(text: str, file: str, arguments: dict[str, str]) -> list[str]:
     return [stage.name for stage in parsing.parse(text, file, arguments).stages]
 
 
+def copied_by(stage: parsing.Stage) -> list[str]:
+    """Return the paths of the context that a stage copies."""
+    return [path for step in stage.instructions for path in _copies([step])]
+
+
 def _copies(instructions: Sequence[parsing.Instruction]) -> dict[str, str]:
     found: dict[str, str] = {}
     for each in instructions:

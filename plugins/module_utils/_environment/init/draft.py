@@ -5,17 +5,22 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
-from typing import Any
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, TypeVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.slugs import slug
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.dockerfile import Image
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import Passwords
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 Data = dict[str, Any]
+_Meant = TypeVar("_Meant")
 CONTAINER = ("containers", "web")
 SLIPWAY = ("metadata", "slipway")
 ROUTE = {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}}
@@ -28,6 +33,10 @@ def label(text: str, most: int = 30) -> str:
     """Return a name that Kubernetes takes. It leaves room for a second one: `shop-worker`."""
     name = slug(text)
     return (name if len(name) > 1 and name[0].isalpha() else f"app-{name}")[:most].strip("-")
+
+
+def is_for_developers(name: str) -> bool:
+    return bool(_OF_DEVELOPERS.search(name))
 
 
 def lines(at: tuple[str, ...], value: Any) -> Data:
@@ -78,9 +87,12 @@ class Project:
     ``absent``: the same for those of the compose file that are left out. ``secrets``: the variables that a file
     declares to be secret. ``tests``: the command for the tests, if a file names one. ``published``: the ready-made
     images of the folder's own program. ``guards``: signs in the files of Kamal that not everybody reached it.
+    ``used``: the Dockerfiles and manifests that the services use.
     """
 
     folder: Folder
+    choices: Choices = field(default_factory=Choices)
+    used: set[str] = field(default_factory=set)
     hidden: Passwords = field(default_factory=Passwords)
     notes: list[Note] = field(default_factory=list)
     servers: list[Server] = field(default_factory=list)
@@ -90,6 +102,20 @@ class Project:
     tests: str = ""
     published: set[str] = field(default_factory=set)
     guards: list[str] = field(default_factory=list)
+
+    def command(self, **options: Any) -> str:
+        """Return the command of this run, with further options."""
+        return replace(self.choices, **options).command(self.folder.root)
+
+    def choose(self, doubt: str, by_command: Mapping[str, _Meant], is_sure: bool = True) -> _Meant:
+        """Return the only candidate, or list the command for each. An existing score.yaml has made the choice."""
+        if (is_sure and len(by_command) == 1) or self.folder.has(FILE_NAME):
+            return next(iter(by_command.values()))
+        raise InvalidInput("\n  ".join([f"nothing is written: {doubt}. Choose by a command:", *by_command]))
+
+    def pass_over(self, paths: Sequence[str], why: str, option: str, matters: bool = True) -> None:
+        instead = f"to use it, remove score.yaml, and repeat init with {option}"
+        self.notes += [Note("", path, why, instead, matters) for path in paths]
 
 
 @dataclass(eq=False)
@@ -152,7 +178,7 @@ class Draft:
     def is_for_production(self, where: str) -> bool:
         """Tell whether production reads a file. It reads one for development only if its settings name it."""
         file = where.rpartition(":")[0]
-        if not _OF_DEVELOPERS.search(file):
+        if not is_for_developers(file):
             return True
         module = ".".join(file.removesuffix(".py").split("/")[-2:])
         chosen = (self.given | self.variables).get("DJANGO_SETTINGS_MODULE")

@@ -7,19 +7,26 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
 from pathlib import Path
+from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import text_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, SOURCE_FILES, Unreadable, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
-_FOREIGN = ("node_modules", "vendor", "venv", "target", "__pycache__", "test", "tests", "spec", "docs", "examples")
+_FOREIGN = ("node_modules", "vendor", "venv", "target", "__pycache__")
+_ASIDE = ("test", "tests", "spec", "docs", "examples")
+DOCKERFILE = re.compile(r"(?i)(?:.*[./_-])?(?:docker|container)file(?:[._-](?![^/]*(?:ignore|\.md)\Z)[^/]+)?")
+_OF_OPERATIONS = re.compile(rf"{DOCKERFILE.pattern}|[^.]+|.*\.(?:ya?ml(?:\.\w+)?|json|sh)")
 
 
 class Word(str):
@@ -43,6 +50,11 @@ def joined(*parts: str) -> str:
 
 def leaves(path: str) -> bool:
     return posixpath.normpath(path).split("/")[0] in ("", "..", "~")
+
+
+def is_aside(path: str) -> bool:
+    """Tell whether a file lies among tests, examples or documentation."""
+    return not set(path.split("/")[:-1]).isdisjoint(_ASIDE)
 
 
 @dataclass(frozen=True)
@@ -93,20 +105,44 @@ class Folder:
             return read_text(self.path(name), APPLICATION, "replace") if self.is_file(name) else ""
         return ""
 
+    def documents(self, name: str) -> list[Any]:
+        """Return the values in a YAML or JSON file that only gives hints; none if it can't be read."""
+        with suppress(Unreadable):
+            return list(yaml.read_all(self.glance(name), name, APPLICATION))
+        return []
+
     @cached_property
     def files(self) -> list[str]:
         """The application's own files, upper folders first. Links, hidden folders and tests are left out."""
-        return list(islice(self._walk(), SOURCE_FILES.most))
+        found = self._walk(lambda name: name[0] != "." and name not in (*_FOREIGN, *_ASIDE))
+        return list(islice(found, SOURCE_FILES.most))
+
+    @cached_property
+    def of_operations(self) -> list[str]:
+        """The files that may build or deploy the application, also in hidden folders and among its tests."""
+        found = self._walk(lambda name: name.lstrip(".") not in (*_FOREIGN, "git"))
+        fitting = (file for file in found if _OF_OPERATIONS.fullmatch(posixpath.basename(file)))
+        return list(islice(filter(self.is_shipped, fitting), SOURCE_FILES.most))
+
+    def is_shipped(self, file: str) -> bool:
+        """Tell whether a file exists, and git does not ignore it."""
+        with suppress(Refused):
+            return self._tree.is_file(file)
+        return False
+
+    @cached_property
+    def _tree(self) -> Tree:
+        return Tree(self.root)
 
     def below(self, folder: str) -> list[str]:
         return [name for name in self.files if folder == "." or name.startswith(f"{folder}/")]
 
-    def _walk(self) -> Iterator[str]:
+    def _walk(self, enters: Callable[[str], bool]) -> Iterator[str]:
         waiting = ["."]
         for folder in waiting:
             with suppress(OSError), os.scandir(self.root / folder) as entries:
                 for entry in sorted(entries, key=lambda each: each.name):
                     if entry.is_file(follow_symlinks=False):
                         yield joined(folder, entry.name)
-                    elif entry.is_dir(follow_symlinks=False) and entry.name[0] != "." and entry.name not in _FOREIGN:
+                    elif entry.is_dir(follow_symlinks=False) and enters(entry.name):
                         waiting.append(joined(folder, entry.name))

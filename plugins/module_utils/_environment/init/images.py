@@ -76,6 +76,11 @@ def contains(image: str, name: str) -> bool:
     return _words(name) in _words(name_of(image))
 
 
+def is_named_in(image: str, text: str) -> bool:
+    """Tell whether a text has the image's name as the end of a repository, and not as a folder or a part of a word."""
+    return bool(re.search(rf"(?i)(?<![\w.-]){re.escape(name_of(image))}(?![\w./-])", text))
+
+
 def _words(name: str) -> str:
     return f"-{slug(name)}-"
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import copied, variables
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft, Server
@@ -38,7 +38,7 @@ def _name_hosts(group: Group, files: dict[str, str]) -> None:
     gone: dict[str, Server | None] = dict.fromkeys(draft.project.absent)
     gone |= {host: server for server in draft.project.servers for host in server.hosts}
     told = {note.what for note in draft.project.notes if note.matters}
-    pattern = _as_a_host(list(gone))
+    pattern = as_a_host(list(gone))
     for where, what, text in _texts(group, files) if gone else ():
         host = pattern.search(MARK.sub("X", _PLACEHOLDER.sub("", text)))
         if host and what not in told:
@@ -56,12 +56,12 @@ def _name_paths(draft: Draft) -> None:
             draft.ask(place(variable), variable, "is the path of a secret that no file mounts", line)
 
 
-def _as_a_host(hosts: list[str]) -> re.Pattern[str]:
-    """A name such as `db` or `redis` is also a word, a scheme and a driver. So it counts only where a host stands."""
-    host = f"({'|'.join(map(re.escape, sorted(hosts)))})"
+def as_a_host(hosts: Collection[str], anywhere: Collection[str] = ()) -> re.Pattern[str]:
+    """A name such as `db` is also a word, so it counts only where a host stands. ``anywhere``: those that always do."""
+    host, word = (f"({'|'.join(map(re.escape, sorted(names))) or '(?!)'})" for names in (hosts, anywhere))
     after_a_key = r"""(?i:host|hostname|server|addr|address|servers|nodes|_pass)s?["']?\s?[=: ]\s*[\["']*"""
-    with_a_port = rf"(?<![\w./-]){host}:[0-9]{{4,5}}\b"
-    return re.compile(rf"(?:://|@|@tcp\(|{after_a_key}){host}(?![\w.-]|:[^\s/]*@|://)|{with_a_port}")
+    alone = rf"(?<![\w./-])(?:{host}[: ][0-9]{{4,5}}\b|{word}(?![\w./-]|://))"
+    return re.compile(rf"(?:://|@|@tcp\(|/dev/tcp/|-h |{after_a_key}){host}(?![\w.-]|:[^\s/]*@|://)|{alone}")
 
 
 def _texts(group: Group, files: dict[str, str]) -> Iterator[tuple[str, str, str]]:

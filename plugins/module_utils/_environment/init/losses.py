@@ -27,6 +27,7 @@ _WITHOUT_QUESTIONS = ("--noinput", "--no-input")
 _ASSIGNS = re.compile(r"[A-Za-z_]\w*=")
 _NO_COMMAND = "COMMAND-WITHOUT-THAT-STEP"
 UNKNOWN = "init does not know that this keeps the data"
+_AT_EACH_START = "also migrates whenever a pod starts, without a restore point"
 _LISTED = 4
 _LEAVE_OUT = Answer("No")
 KEEPS_THE_DATA = "Yes, it keeps the data"
@@ -117,23 +118,26 @@ def _start(draft: Draft) -> None:
 
 def _second_migration(draft: Draft) -> None:
     """Each release migrates. A pod that does so at its start has no restore point, and may undo a restore."""
-    migration = draft.ours.get("migrate", {}).get("command")
-    if not migration:
-        return
     entry, arguments = commands.started(draft)
     started = [*entry, *arguments]
-    why = "also migrates whenever a pod starts, without a restore point"
-    if server := _server_after(draft, started, migration):
+    if server := _server_after(draft, started, draft.ours.get("migrate", {}).get("command", [])):
         step = next(step for step in steps.of(draft, started) if step.kind is Kind.MIGRATION)
         draft.container["command"] = server
         draft.container.pop("args", None)
-        draft.note(step.where, f"`{step.shown}`", f"{why}, so `command` starts only the server; each release migrates")
+        draft.note(step.where, f"`{step.shown}`", f"{_AT_EACH_START}, so `command` starts only the server")
     parts = [part for section in ("processes", "cron") for part in draft.ours.get(section, {}).values()]
-    lasting = [part.get("command") or [*entry, *part["args"]] for part in parts]
-    lasting += [] if server else [started]
-    left = {step.where: step for words in lasting for step in steps.of(draft, words) if step.kind is Kind.MIGRATION}
-    for where, step in left.items():
-        draft.ask(where, f"`{step.shown}`", why, "the script without that step, since each release migrates")
+    for words in (server or started, *(part.get("command") or [*entry, *part["args"]] for part in parts)):
+        ask_about_migration(draft, words)
+
+
+def ask_about_migration(draft: Draft, words: Sequence[str]) -> None:
+    """A migration gets no volumes, so SQLite must be migrated where it runs."""
+    for step in [step for step in steps.of(draft, words) if step.kind is Kind.MIGRATION]:
+        if "migrate" in draft.ours or draft.has("postgres", "mysql"):
+            do = "remove that step from there" + ("" if "migrate" in draft.ours else ", and write it as `migrate`")
+            answers = Answer("No, only each release", do=do), Answer("Yes, although a restart may undo a restore")
+            evidence = f"{step.where or 'its command'} {_about(step)}, which {_AT_EACH_START}"
+            draft.question(Topic.DATA, f"Should each pod run `{step.shown}` at its start?", evidence, *answers)
 
 
 def _server_after(draft: Draft, words: Sequence[str], migration: Sequence[str]) -> list[str]:

@@ -6,151 +6,247 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import kustomization
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.files import ENDINGS, take
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree, steps_up
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined, leaves
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import automation
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Project, is_for_developers, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, is_aside, joined, leaves
 
 _ENVIRONMENT = re.compile(
-    r"(?<![a-z])(?:(?:pre-?)?prod(?:uction)?|stag(?:e|ing)|dev(?:elopment)?|local|uat|qa)(?![a-z])",
+    r"(?<![a-z])(?:(?:(?:pre|non)-?)?prod(?:uction)?|stag(?:e|ing)|dev(?:elopment)?|local|uat|qa)(?![a-z])",
 )
 _PRODUCTION = ("prod", "production")
 _CHART = "Chart.yaml"
 _YAML = (".yaml", ".yml")
-_KEYS_OF_AN_OBJECT = [re.compile(rf"(?m)^(?:- |  )?{key}:") for key in ("apiVersion", "kind", "metadata")]
-_DEPLOYMENT = re.compile(r"""(?m)^(?:- |  )?kind: ["']?Deployment\b""")
+_KEYS_OF_AN_OBJECT = [re.compile(rf"""\b{key}["']?\s*:""") for key in ("apiVersion", "kind", "metadata")]
+_DEPLOYMENT = re.compile(r"""\bkind["']?\s*:\s*["']?Deployment\b""")
 
 
 @dataclass(frozen=True)
 class Candidate:
-    """``usual``: for an environment that names none of the ``variants``."""
+    """``path``: for --manifests. ``usual``: for an environment that names none of the ``variants``.
 
+    ``values``: all files that may have values for the chart.
+    """
+
+    path: str
     usual: Source
+    production: Source
     variants: Mapping[str, Source] = field(default_factory=dict)
+    values: Sequence[str] = ()
 
-    @property
-    def production(self) -> Source:
-        return next((self.variants[name] for name in _PRODUCTION if name in self.variants), self.usual)
-
-    @property
-    def path(self) -> str:
-        return posixpath.commonpath(self.usual.paths) or self.usual.paths[0]
+    @classmethod
+    def alone(cls, tool: Tool, path: str) -> Candidate:
+        return cls(path, Source(tool, (path,)), Source(tool, (path,)))
 
 
-def find(folder: Folder) -> list[Candidate]:
-    """Return the charts, then the overlays, then the plain files."""
-    charts = _folders_with(folder.files, _CHART)
-    files = [file for file in folder.files if not _is_below(file, charts)]
-    overlays = _folders_with(files, *kustomization.NAMES)
-    plain = [file for file in files if not _is_below(file, overlays) and _has_objects(folder, file)]
-    outer = [chart for chart in charts if not _is_below(chart, set(charts) - {chart})]
+def find(folder: Folder, top: str = ".") -> list[Candidate]:
+    """Return a candidate for each chart, overlay or group of plain files, and for each way to render production."""
+    files = [file for file in folder.of_operations if _is_below(file, [top])]
+    charts, overlays, plain = _sorted(folder, [file for file in files if not is_aside(posixpath.relpath(file, top))])
     by_top: dict[str, list[str]] = {}
-    for file in plain:
+    for file in [file for file in plain if file.endswith(ENDINGS)]:
         by_top.setdefault(file.partition("/")[0] if "/" in file else ".", []).append(file)
     deployed = [each for each in by_top.values() if any(_DEPLOYMENT.search(folder.glance(file)) for file in each)]
     return [
-        *(_chart(folder, chart, outer) for chart in outer),
-        *_overlays(folder, overlays),
-        *(_plain(folder, each) for each in deployed),
+        *(candidate for chart in charts for candidate in _chart(folder, chart)),
+        *_overlays(overlays),
+        *(candidate for each in deployed for candidate in _plain(folder, each)),
     ]
 
 
-def named(folder: Folder, path: str) -> Candidate:
+def named(folder: Folder, path: str) -> list[Candidate]:
     """Return the files that an option names. They may lie outside the folder, in its repository."""
     tree = Tree(folder.root)
     try:
         exists = tree.is_file(path) or tree.is_folder(path)
     except Refused as error:
         raise InvalidInput(f"{path}: {error.findings[0].message}; {error.findings[0].hint}") from None
-    if exists and leaves(path) and (candidate := _above(folder, tree, path)):
-        return candidate
-    if tree.is_file(joined(path, _CHART)):
-        return Candidate(Source(Tool.HELM, (path,))) if leaves(path) else _chart(folder, path, [path])
-    if any(tree.is_file(joined(path, name)) for name in kustomization.NAMES):
-        return Candidate(Source(Tool.KUSTOMIZE, (path,)))
     if not exists:
         raise InvalidInput(f"there is no {path}; --manifests takes a chart, an overlay, manifests, or the word none")
-    files = [file for file in folder.below(path) if _has_objects(folder, file)]
-    return _plain(folder, files) if files else Candidate(Source(Tool.PLAIN, (path,)))
+    if leaves(path):
+        return _above(folder, path)
+    if tree.is_file(joined(path, _CHART)):
+        return _chart(folder, path)
+    if same := [candidate for candidate in find(folder) if candidate.path == path]:
+        return same
+    if any(tree.is_file(joined(path, name)) for name in kustomization.NAMES):
+        return [Candidate.alone(Tool.KUSTOMIZE, path)]
+    return find(folder, path) or [Candidate.alone(Tool.PLAIN, path)]
 
 
-def _above(folder: Folder, tree: Tree, path: str) -> Candidate | None:
-    """Find files outside the folder as ``find`` does in the folder above both, so that they keep their variants."""
-    path = joined(path)
+def with_values(candidates: Sequence[Candidate], given: Sequence[str]) -> list[Candidate]:
+    """Return the charts, with these files as the values of production."""
+    charts = {each.path: each for each in candidates if each.usual.tool is Tool.HELM}
+    if not charts:
+        raise InvalidInput("--values names files for a chart, but init has found none; add --manifests CHART")
+    result, values = [], tuple(file for file in given if file != NONE)
+    for chart in charts.values():
+        production, variants = replace(chart.usual, values=values), chart.variants
+        if production.values and production not in variants.values():
+            variants = {**variants, "production" if "production" in variants else "prod": production}
+        result.append(replace(chart, production=production, variants=variants))
+    return result
+
+
+def taken(folder: Folder, *sources: Source) -> set[str]:
+    """Return the files that these sources read. Their rendering names a fault."""
+    with suppress(Refused):
+        tree = Tree(folder.root)
+        return {file for source in sources for file in take(tree, source)}
+    return set()
+
+
+def is_for_another_environment(path: str) -> bool:
+    return is_for_developers(path) or environment(path) not in ("", *_PRODUCTION)
+
+
+def name_unused(project: Project) -> None:
+    folder, used = project.folder, project.used
+    charts, overlays, plain = _sorted(folder, [file for file in folder.of_operations if file not in used])
+    paths = [*charts, *overlays, *_shortened(folder, plain)]
+    project.pass_over(paths, "is not read, so its objects are not released", "--manifests PATH")
+
+
+def _sorted(folder: Folder, files: Sequence[str]) -> tuple[list[str], list[str], list[str]]:
+    """Return the charts, the overlays, and the files with objects outside of both."""
+    charts = _folders_with(files, _CHART)
+    rest = [file for file in files if not _is_below(file, charts)]
+    overlays = _folders_with(rest, *kustomization.NAMES)
+    plain = [file for file in rest if not _is_below(file, overlays) and has_objects(folder, file)]
+    return [chart for chart in charts if not _is_below(chart, set(charts) - {chart})], overlays, plain
+
+
+def _above(folder: Folder, path: str) -> list[Candidate]:
+    """Find files outside the folder from the folder above both, so that they keep their variants."""
     way_up = "../" * steps_up(path)
-    if not tree.is_folder(way_up):  # also refuses a folder outside the repository
-        return None
-    outer = Folder((folder.root / way_up).resolve())
 
-    def moved(source: Source) -> Source:
-        paths, values = (tuple(joined(way_up, each) for each in part) for part in (source.paths, source.values))
-        return Source(source.tool, paths, values)
+    def moved(paths: Iterable[str]) -> tuple[str, ...]:
+        return tuple(joined(way_up, each) for each in paths)
 
-    for candidate in find(outer):
-        if joined(way_up, candidate.path) == path:
-            return Candidate(moved(candidate.usual), {name: moved(each) for name, each in candidate.variants.items()})
-    return None
+    def source(old: Source) -> Source:
+        return Source(old.tool, moved(old.paths), moved(old.values))
+
+    result = []
+    for each in named(Folder((folder.root / way_up).resolve()), joined(f"{path}/".removeprefix(way_up))):
+        variants = {name: source(old) for name, old in each.variants.items()}
+        sources = source(each.usual), source(each.production)
+        result.append(Candidate(joined(way_up, each.path), *sources, variants, moved(each.values)))
+    return result
 
 
 def _folders_with(files: Sequence[str], *names: str) -> list[str]:
     return list(dict.fromkeys(posixpath.dirname(file) or "." for file in files if posixpath.basename(file) in names))
 
 
-def _is_below(path: str, folders: Sequence[str] | set[str]) -> bool:
+def _is_below(path: str, folders: Iterable[str]) -> bool:
     return any(folder == "." or path.startswith(f"{folder}/") for folder in folders)
 
 
-def _has_objects(folder: Folder, file: str) -> bool:
-    text = folder.glance(file) if file.endswith(_YAML) else ""
-    return all(key.search(text) for key in _KEYS_OF_AN_OBJECT) and "skaffold/" not in text
+def has_objects(folder: Folder, file: str) -> bool:
+    """A file with the keys of an object counts even if it can't be parsed. So its fault is named."""
+    text = folder.glance(file) if re.search(r"\.(?:ya?ml|json)\b", file) else ""
+    if not all(key.search(text) for key in _KEYS_OF_AN_OBJECT) or "skaffold/" in text:
+        return False
+    documents = folder.documents(file)
+    return not documents or any(below(each).keys() >= {"apiVersion", "kind"} for each in documents)
 
 
-def _environment(path: str) -> str:
+def environment(path: str) -> str:
     words: list[str] = _ENVIRONMENT.findall(path.lower())
     return words[-1] if words else ""
 
 
-def _chart(folder: Folder, chart: str, charts: Sequence[str]) -> Candidate:
-    """Values for an environment lie in the chart, or anywhere if there is no other chart."""
-    foreign = [joined(chart, "templates"), joined(chart, "charts")]
-    variants: dict[str, Source] = {}
-    for file in [*folder.below(chart), *(folder.files if len(charts) == 1 else ())]:
-        if file.endswith(_YAML) and "values" in file and not _is_below(file, foreign) and (name := _environment(file)):
-            variants.setdefault(name, Source(Tool.HELM, (chart,), (file,)))
-    return Candidate(Source(Tool.HELM, (chart,)), variants)
+def _variant(path: str, chart: str = "") -> str:
+    """Return the whole name of a path's environment, such as prod-eu for values-prod-eu.yaml, or ""."""
+    steps = [step for step in re.sub(r"\.ya?ml\Z", "", path).split("/") if environment(step)]
+    general = ("values", *label(chart).split("-"))
+    words = label(steps[-1], 100).split("-") if steps else []
+    return "-".join(word for word in words if word not in general or environment(word))
 
 
-def _overlays(folder: Folder, overlays: Sequence[str]) -> Iterator[Candidate]:
+def _for_production(variants: Iterable[tuple[str, Source]]) -> list[tuple[str, Source]]:
+    return automation.narrowed(
+        list(variants),
+        lambda pair: pair[0] in _PRODUCTION,
+        lambda pair: environment(pair[0]) in _PRODUCTION,
+        lambda pair: not is_for_developers(pair[0]),
+    )
+
+
+def _values_files(folder: Folder, chart: str) -> Iterator[str]:
+    """A file outside the chart needs both a fitting name and the chart's keys, since it may be another chart's."""
+    charts = _folders_with(folder.of_operations, _CHART)
+    foreign = [joined(chart, "templates"), *(other for other in charts if not _is_below(f"{chart}/", [other]))]
+    known = below(next(iter(folder.documents(joined(chart, "values.yaml"))), None)).keys()
+    for file in folder.of_operations:
+        path = posixpath.relpath(file, chart)
+        has_the_name = "values" in path.lower() or bool(environment(path))
+        is_own = path in (_CHART, "values.yaml") or _is_below(file, foreign)
+        if not file.endswith(_YAML) or is_own or (leaves(path) and not has_the_name) or has_objects(folder, file):
+            continue
+        keys = below(next(iter(folder.documents(file)), None)).keys()
+        has_the_keys = len(keys & known) * 2 > len(keys) or (not known and "values" in path.lower())
+        if has_the_keys or (has_the_name and not leaves(path)):
+            yield file
+
+
+def _chart(folder: Folder, chart: str) -> list[Candidate]:
+    """Only its exact name or the team's own command makes a file that of production. It may hold an allowlist."""
+    usual, values = Source(Tool.HELM, (chart,)), list(_values_files(folder, chart))
+    commands = [each for each in automation.passages(folder, "helm ") if "\n" not in each]
+    layers = {tuple(word for word in automation.words(command) if word in values) for command in commands}
+    pairs = []
+    for file in [file for file in values if not is_aside(file)]:
+        name = _variant(posixpath.relpath(file, chart), posixpath.basename(chart))
+        own = [each for each in layers if name and file in each]
+        pairs.append((name, replace(usual, values=own[0] if len(own) == 1 else (file,))))
+    candidate = Candidate(chart, usual, usual, {name: source for name, source in pairs if name}, values)
+    possible = _for_production(pair for pair in pairs if not any(map(is_for_another_environment, pair[1].values)))
+    deployed = [source for name, source in possible if name and source.values in layers]
+    sources = deployed or [source for _, source in possible]
+    is_sure = deployed or any(name in _PRODUCTION for name, _ in possible)
+    chosen = [each for source in sources for each in with_values([candidate], source.values)]
+    return chosen if is_sure else [*chosen, candidate]
+
+
+def _overlays(overlays: Sequence[str]) -> Iterator[Candidate]:
     """An environment that names no variant gets production's overlay, which has no values for development."""
-    of_environments = {_environment(path): Source(Tool.KUSTOMIZE, (path,)) for path in reversed(overlays)}
-    of_environments.pop("", None)
-    if of_environments:
-        variants = dict(sorted(of_environments.items()))
-        usual = Candidate(variants[max(variants)], variants).production
-        yield Candidate(usual, variants if len(variants) > 1 else {})
-    texts = {path: folder.glance(folder.first(path, *kustomization.NAMES)) for path in overlays}
-    bases = {joined(path, word) for path, text in texts.items() for word in re.findall(r"[\w./-]+", text)}
-    others = [path for path in overlays if not _environment(path)]
-    yield from (Candidate(Source(Tool.KUSTOMIZE, (path,))) for path in sorted(others, key=bases.__contains__))
+    groups: dict[tuple[str, ...], dict[str, Source]] = {}
+    for path in sorted(overlays):
+        place = tuple("" if environment(step) else step for step in path.split("/"))
+        groups.setdefault(place, {})[_variant(path)] = Source(Tool.KUSTOMIZE, (path,))
+    for variants in groups.values():
+        for _, source in _for_production(variants.items()):
+            yield Candidate(source.paths[0], source, source, variants if len(variants) > 1 else {})
 
 
-def _plain(folder: Folder, files: Sequence[str]) -> Candidate:
-    def source(environment: str) -> Source:
-        own = [file for file in files if _environment(file) in ("", environment)]
-        return Source(Tool.PLAIN, _shortened(folder, own))
+def _plain(folder: Folder, files: Sequence[str]) -> Iterator[Candidate]:
+    """The name of a file also tells its object, so only its word for the environment counts."""
+    names = {file: _variant(posixpath.dirname(file)) or environment(file) for file in files}
 
-    variants = {name: source(name) for name in sorted(set(map(_environment, files)) - {""})}
-    usual = Candidate(source(max(variants, default="")), variants).production
-    return Candidate(usual, variants if len(variants) > 1 else {})
+    def source(name: str) -> Source:
+        return Source(Tool.PLAIN, _shortened(folder, [file for file in files if names[file] in ("", name)]))
+
+    variants = {name: source(name) for name in sorted(set(names.values()) - {""})}
+    possible = _for_production(variants.items()) or [("", source(""))]
+    for name, own in possible:
+        paths = [file for file in files if names[file] == name] if possible[1:] else own.paths
+        path = posixpath.commonpath(_shortened(folder, paths) if possible[1:] else paths) or paths[0]
+        yield Candidate(path, own, own, variants if len(variants) > 1 else {})
 
 
 def _shortened(folder: Folder, files: Sequence[str]) -> tuple[str, ...]:
     """Name a folder in place of all its files, so that a new one counts, too."""
-    others = [file for file in folder.files if file.endswith((*_YAML, ".json")) and file not in files]
+    others = {file for file in folder.of_operations if file.endswith(ENDINGS)}.difference(files)
     mixed = {"", *map(posixpath.dirname, others)}
     return tuple(dict.fromkeys(file if posixpath.dirname(file) in mixed else posixpath.dirname(file) for file in files))

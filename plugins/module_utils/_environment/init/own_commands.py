@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -11,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, losses, production, rendered
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import bundled, commands, leftovers, losses, production, rendered, scripts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.dockerfile import Image
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word
@@ -40,6 +41,9 @@ def ask(draft: Draft, found: Rendered, kept: Sequence[Found]) -> None:
     """``kept``: the workloads that a release takes, of all variants."""
     containers = [container for workload in kept for container in _containers(workload, found)]
     _ask_about_data(draft, found, containers)
+    for container in containers:
+        _ask_about_hosts(draft, found, container)
+        _ask_about_migration(draft, found, container)
     for_production = [*found.production, *found.renderings[""].objects]
     for container in containers:
         if container.lasts and container.workload in for_production and found.runs_ours(container.fields):
@@ -64,6 +68,40 @@ def _ask_about_data(draft: Draft, found: Rendered, containers: Sequence[_Contain
         steps = losses.summary([step for step, first in first_to_run.items() if first == title])
         evidence = f"{steps}; {losses.UNKNOWN}; {_STAYS}"
         draft.question(Topic.DATA, f"Should {title} run that step?", evidence, _REMOVE, Answer(losses.KEEPS_THE_DATA))
+
+
+def _ask_about_hosts(draft: Draft, found: Rendered, container: _Container) -> None:
+    """score.yaml replaces variables of the service's image. All else that names a replaced server stays as it is."""
+    is_ours = found.runs_ours(container.fields)
+    given, _ = bundled.environment(container.fields, found, "")
+    replaced = draft.variables.keys() - draft.own.keys() if is_ours else set()
+    texts = {f"its variable {name}": f"{name}={value}" for name, value in given.items() if name not in replaced}
+    lines = scripts.reached(_seen_from(draft, found, container), _start(draft, container))
+    texts |= {line.where: line for line in lines[1:]} | {"its command": " ".join(lines[:1])}
+    for key in ("lifecycle", "startupProbe", "readinessProbe", "livenessProbe"):
+        texts[f"its {key}"] = re.sub(r"[',]", "", repr(container.fields.get(key)))
+    texts |= {each.title: repr(below(each.body, "data")) for each in _mounted(found, container)}
+    for server in draft.project.servers:
+        # A tool, such as one that waits, takes a host as any argument.
+        pattern = leftovers.as_a_host(server.hosts, [host for host in server.hosts if not (is_ours and host.isalnum())])
+        if places := [place for place, text in texts.items() if pattern.search(text)]:
+            evidence = f"{losses.summary(places)} names the omitted {server.type}, so it would wait for ever, or fail"
+            do = "remove a wait from your files, since the resource is ready before each release. Let any other use "
+            do += f"read a variable, and set that to {draft.output(server, 'host')}"
+            text = f"Does {container.title} call the old {server.type}?"
+            draft.question(Topic.DATA, text, evidence, Answer("Yes", do=do), Answer("No"))
+
+
+def _mounted(found: Rendered, container: _Container) -> list[Found]:
+    mounts = [each.get("name") for each in items(container.fields, "volumeMounts")]
+    volumes = [each for each in items(pods.spec(container.workload), "volumes") if each.get("name") in mounts]
+    names = [each.get("name") for each in pods.config_map_references({"volumes": volumes})]
+    return [each for each in found.of_kind("ConfigMap") if each.name in names]
+
+
+def _ask_about_migration(draft: Draft, found: Rendered, container: _Container) -> None:
+    if container.workload.kind != "Job" and found.runs_ours(container.fields):
+        losses.ask_about_migration(_seen_from(draft, found, container), _start(draft, container))
 
 
 def _seen_from(draft: Draft, found: Rendered, container: _Container) -> Draft:

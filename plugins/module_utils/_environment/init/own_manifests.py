@@ -22,82 +22,86 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import (
+    automation,
     building,
+    builds,
     bundled,
     commands,
     exposure,
     images,
     ingresses,
-    inner_builds,
     known_keys,
     manifest_files,
     own_commands,
-    preferred,
     rendered,
     shared_manifests,
     steps,
     variables,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Data, Draft, Note, Project, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Data, Draft, Project, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.manifest_files import Candidate
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.rendered import Rendered
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source as Program
 
-NONE = "none"
 _OF_A_WORKLOAD = ("Service", "ConfigMap", "PersistentVolumeClaim", "HorizontalPodAutoscaler", "PodDisruptionBudget")
 _REPLACED = ("Namespace", "PersistentVolume", "ServiceMonitor", "PodMonitor", "Certificate", "NetworkPolicy")
 """The platform does the work of these kinds, or its default is the stricter one."""
 
 
-def describe(project: Project, name: str, choices: Choices) -> Draft | None:
+def describe(project: Project, name: str) -> Draft | None:
     """Return None if the folder has no manifests for its program."""
-    program, path = Program(project.folder, "."), choices.manifests
-    dockerfile = choices.dockerfile or program.first(*preferred.DOCKERFILES)
-    has_dockerfile = bool(dockerfile or program.first(*building.NAMES))
-    is_built = has_dockerfile or bool(program.language)
-    candidates = [manifest_files.named(project.folder, path)] if path else manifest_files.find(project.folder)
-    candidates.sort(key=lambda each: each.usual.tool is not Tool.HELM or posixpath.basename(each.path) != name)
-    found = None
-    for candidate in candidates:
-        if found or not (path or is_built or not preferred.has_compose_file(project.folder)):
-            _name_unread(project, candidate.path, found)
-        elif not (found := shared_manifests.read(project, candidate, name, choices.image)):
+    candidate = _candidate(project, name)
+    found = candidate and shared_manifests.read(project, candidate, name, project.choices.image)
+    if not candidate or not found:
+        if path := project.choices.manifests:
             why = "has no Deployment whose image may be the application's"
-            if path:
-                raise InvalidInput(f"{path} {why}; name other files, or leave --manifests out")
-            project.notes.append(Note("", candidate.path, why, "", matters=True))
-        elif not has_dockerfile:
-            dockerfile = inner_builds.dockerfile_for(project, found, name, candidate.path)
-    if not found:
+            raise InvalidInput(f"{path} {why}; name other files, or leave them out by --manifests none")
         return None
-    name = choices.name or shared_manifests.service_name(found) or name
-    draft = Draft(project, name, ".", program if is_built or dockerfile else Program(project.folder, ""))
+    project.choices = replace(project.choices, manifests=candidate.path)  # a command for a subfolder needs it
+    builds.require_a_program(project, found.own_images)
+    rendered.require_one_program(project, found)
+    build = builds.of_folder(project, found.repository, [each for each in found.own_images if each != found.repository])
+    is_built = "dockerfile" in build or Program(project.folder, ".").language
+    name = project.choices.name or shared_manifests.service_name(found) or name
+    draft = Draft(project, name, ".", Program(project.folder, "." if is_built else ""))
     draft.container_name = found.program["name"]
     ingresses.ports(draft, found)
-    _image(draft, found, dockerfile)
+    _image(draft, found, build)
     _objects(draft, found)
-    _name_the_choice(draft, found)
+    _name_the_choice(draft, found, candidate)
     return draft
 
 
-def _name_unread(project: Project, path: str, found: Rendered | None) -> None:
-    """A base or a library chart is read as a part of the chosen files."""
-    tree = Tree(project.folder.root)
-    sources = found.sources.values() if found else ()
-    taken = [file for source in sources for file in files.take(tree, source)]
-    if not any(file.startswith(f"{path}/") for file in taken):
-        project.notes.append(Note("", path, "is not read", "--manifests PATH takes it"))
+def _candidate(project: Project, name: str) -> Candidate | None:
+    """Choose by the team's own evidence. A base or a library chart is read as a part of other files."""
+    folder, choices = project.folder, project.choices
+    candidates = manifest_files.named(folder, choices.manifests) if choices.manifests else manifest_files.find(folder)
+    candidates = manifest_files.with_values(candidates, choices.values) if choices.values else candidates
+    if len(parts := {each.path: manifest_files.taken(folder, each.usual) for each in candidates}) > 1:
+        inner = {path for path, own in parts.items() if own and any(own < other for other in parts.values())}
+        candidates = [each for each in candidates if each.path not in inner]
+        candidates = [each for each in candidates if rendered.may_run_ours(project, each, name)]
+    candidates = automation.narrowed(
+        candidates,
+        lambda each: not manifest_files.is_for_another_environment(each.path),
+        lambda each: automation.deploys(folder, each.path),
+        lambda each: each.usual.tool is Tool.HELM and posixpath.basename(each.path) == name,
+    )
+    by_command = {}
+    for each in candidates:
+        values = each.production.values or ([NONE] if each.values else [])
+        by_command[project.command(manifests=each.path, values=values)] = each
+    return project.choose("several files could describe production", by_command) if candidates else None
 
 
-def _image(draft: Draft, found: Rendered, dockerfile: str) -> None:
+def _image(draft: Draft, found: Rendered, build: Data) -> None:
     if not draft.source.below:
         draft.container["image"] = found.program["image"]
         return
     targets = [str(port["targetPort"]) for port in draft.ports.values()]
-    build = {"context": ".", **({"dockerfile": dockerfile} if dockerfile else {})}
     building.image(draft, {"build": build, "expose": targets[:1]}, [])
     if not any("runAsUser" in below(each, "securityContext") for each in (found.program, pods.spec(found.main))):
         building.user(draft, {})
@@ -107,7 +111,9 @@ def _image(draft: Draft, found: Rendered, dockerfile: str) -> None:
         why = "is not set, and the usual 256Mi are too few for Java"
         line = "resources: {limits: {memory: 768Mi}} in the container of score.yaml, or in that of your files"
         draft.ask(found.main.file, "the limit of memory", why, line)
-    if (exposed := building.exposed(draft)) and targets and exposed.isdisjoint(map(int, targets)):
+    sidecars = [each for each in _containers(found.main) if not found.runs_ours(each)]
+    in_front = {port.get("containerPort") for each in sidecars for port in items(each, "ports")}
+    if (exposed := building.exposed(draft)) and targets and (exposed | in_front).isdisjoint(map(int, targets)):
         why = f"is where the files send requests, but the image names {min(exposed)}"
         draft.ask(found.main.file, f"port {targets[0]}", why, "the program's port there, and under service.ports")
 
@@ -118,7 +124,8 @@ def _objects(draft: Draft, found: Rendered) -> None:
     own = [each for each in found.of_kind(*pods.WORKLOADS) if _is_own(each, found)]
     if len({each.name for each in own if each.kind == "Deployment" and each in found.production}) > 1:
         key["main"] = found.main.name
-        draft.guess((*setting.PATH, "main"), "the main Deployment", f"{found.main.name} seems to get the requests")
+        if not draft.project.choices.main:
+            draft.guess((*setting.PATH, "main"), "the main Deployment", f"{found.main.name} seems to get the requests")
     omitted = _refused(draft, found)
     kept = [each for each in own if each.title not in {other.title for other in omitted}]
     bundled.replace_servers(draft, found, omitted, kept)
@@ -298,12 +305,21 @@ def _for_container(question: Question, name: str) -> Question:
     return replace(question, answers=tuple(map(renamed, question.answers)))
 
 
-def _name_the_choice(draft: Draft, found: Rendered) -> None:
-    source = found.sources[""]
+def _name_the_choice(draft: Draft, found: Rendered, candidate: Candidate) -> None:
+    source, project = found.sources[""], draft.project
+    project.used |= manifest_files.taken(project.folder, *found.sources.values())
+    folders = {posixpath.dirname(path) for path in source.paths if source.tool is Tool.PLAIN} - {""}
+    for file in [file for file in project.folder.of_operations if posixpath.dirname(file) in folders]:
+        if file.endswith(files.ENDINGS) and not manifest_files.has_objects(project.folder, file):
+            draft.ask(file, "the file", "is left out, because init finds no object of Kubernetes in it")
+    values = {file for each in (*found.sources.values(), *candidate.variants.values()) for file in each.values}
+    unused = [file for file in candidate.values if file not in values]
+    project.pass_over(unused, "may have values for the chart, but is not read", "--values FILE,...")
     why = "describes the pods, so no compose file or Procfile is read"
     draft.note("", source.paths[0], why, "--manifests none describes the service in score.yaml alone")
     if draft.source.below and draft.name not in images.name_of(found.image):
         draft.guess((*setting.PATH, "image"), "the image", f"the folder's build takes the place of {found.image}")
     if variants := [name for name in found.sources if name]:
-        why = f"an environment that names none gets {', '.join(source.values or source.paths)}"
+        usual, production = (", ".join(each.values or each.paths) for each in (source, candidate.production))
+        why = f"the routes follow {production}, and an environment that names none gets {usual}"
         draft.ask("", f"the variants {', '.join(variants)}", why, "variant: NAME in the item of each inventory")

@@ -58,9 +58,9 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
         raise InvalidInput(f"{named} is no folder; name the one with the compose file, Dockerfile, Procfile or source")
     if choices.name and label(choices.name) != choices.name:
         raise InvalidInput(f"--name takes 2 to 30 of a-z, 0-9 and -, and a letter first, such as {label(choices.name)}")
-    project = Project(Folder(named.resolve()))
+    project = Project(Folder(named.resolve()), choices)
     try:
-        drafts = application.describe(project, choices)
+        drafts = application.describe(project)
         for draft in drafts:
             unrouted.complete_answer(draft)
             _hide_passwords(draft)

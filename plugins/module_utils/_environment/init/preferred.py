@@ -10,9 +10,10 @@ import shlex
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, compose, images
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project, is_for_developers
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, Passwords
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 
 _COMPOSE = [
     f"{start}{word}.{end}"
@@ -38,6 +39,23 @@ def stage(stages: Sequence[str]) -> str:
     return named[-1] if named else ""
 
 
+def rival_stages(file: parsing.File) -> list[str]:
+    """Return the stages that may run in production. A stage from which the last one only copies is none."""
+    last, needed = file.stages[-1], file.needed("")
+    bases = [last]
+    while parent := bases[-1].parent:
+        bases.append(parent)
+
+    def may_run(each: parsing.Stage) -> bool:
+        starts = any(step.word in ("CMD", "ENTRYPOINT") for step in each.instructions)
+        is_for_production = bool(stage([each.name]))
+        if each not in needed:
+            return bool(each.name) and (starts or is_for_production)
+        return each is last or (each in bases and (is_for_production or (starts and is_for_developers(last.name))))
+
+    return [each.name for each in file.stages if may_run(each) and not is_for_developers(each.name)]
+
+
 def twin_of_dockerfile(folder: Folder, context: str, file: str) -> str:
     """Return the file whose path differs only in the word for development, as docker/prod/Dockerfile does, or ""."""
     path = posixpath.relpath(f"/{file}", f"/{context}")
@@ -60,10 +78,6 @@ def env_files(project: Project, services: dict[str, Data]) -> None:
             item["path"] = Word(twin, place(file))
             why = f"{twin} takes its place, because files for production come first"
             project.notes.append(Note(place(file), file, why))
-
-
-def has_compose_file(folder: Folder) -> bool:
-    return bool(compose.usual(folder, "."))
 
 
 def compose_files(project: Project) -> list[str]:

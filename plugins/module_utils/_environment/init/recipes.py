@@ -149,9 +149,18 @@ def _python(draft: Draft, port: int) -> _Recipe:
             draft.ask("", open_list, _UNLOCKED, advice)
     lines.append("ENV PYTHONUNBUFFERED=1 PYTHONPATH=/app" + (":/app/src" if source.first("src") else ""))
     lines += _django_settings(draft)
-    if source.first("manage.py") and source.needs("whitenoise"):
-        lines.append("RUN SECRET_KEY=build python manage.py collectstatic --noinput")
+    lines += _static_files(draft) if source.first("manage.py") and source.needs("whitenoise") else []
     return _Recipe(lines, _python_start(source, port))
+
+
+def _static_files(draft: Draft) -> list[str]:
+    """Collecting replaces a committed manifest, and the sources of its files may not be in the repository."""
+    line = "RUN SECRET_KEY=build python manage.py collectstatic --noinput"
+    manifests = [joined(draft.source.below, file) for file in draft.source.by_name.get("staticfiles.json", [])]
+    if manifest := next(filter(draft.project.folder.is_shipped, manifests), ""):
+        why = "shows that the static files are collected already, so the build takes them as they are"
+        draft.note("", manifest, why, f"to collect them anew, {line} in the Containerfile")
+    return [] if manifest else [line]
 
 
 def _django_settings(draft: Draft) -> list[str]:

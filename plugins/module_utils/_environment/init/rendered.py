@@ -5,23 +5,26 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, rendering
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import ingress_rules, pods, rendering
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, Refused, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import automation, builds, images
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import leaves
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.manifest_files import Candidate
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.manifest_files import Candidate, environment
 
 NAMESPACE = "slipway"
-_OF_A_FRONT = re.compile(r"front|web|app\b|server|api")
+Program = tuple[Found, Mapping[str, Any]]
+"""A Deployment, and a container of it."""
 
 
 @dataclass(frozen=True)
@@ -29,7 +32,8 @@ class Rendered:
     """``sources`` and ``renderings``: by the name of the variant; "" is the usual one.
 
     ``production``: the objects of the variant for production, or else of the usual one. ``main`` is one of them.
-    ``release``: the name that a chart has seen as that of its release.
+    ``release``: the name that a chart has seen as that of its release. ``rivals``: the programs with as much
+    evidence as the main one, and that one.
     """
 
     sources: Mapping[str, Source]
@@ -38,6 +42,7 @@ class Rendered:
     main: Found
     program: Mapping[str, Any]
     release: str
+    rivals: Sequence[Program]
 
     @property
     def image(self) -> str:
@@ -92,6 +97,13 @@ def place(found: Found | Finding, tool: Tool) -> str:
     return f"{found.file}:{found.line}" if tool is Tool.PLAIN and found.file else found.file
 
 
+def may_run_ours(project: Project, candidate: Candidate, release: str) -> bool:
+    """Files that can't be rendered may."""
+    with suppress(Refused):
+        return bool(_programs(rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)))
+    return True
+
+
 def read(project: Project, candidate: Candidate, name: str, release: str, image: str = "") -> Rendered | None:
     """Return None if no Deployment may be the application's. Raise ``InvalidInput`` if the files can't be rendered.
 
@@ -100,47 +112,71 @@ def read(project: Project, candidate: Candidate, name: str, release: str, image:
     try:
         production = rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)
     except Refused as error:
-        reasons = [f"{each.file}: {each.message}" + (f"; {each.hint}" if each.hint else "") for each in error.findings]
-        ways = "Correct that, name other files by --manifests PATH, or leave them out by --manifests none"
-        raise InvalidInput("\n".join([f"{candidate.path} can't be rendered:", *reasons[:10], ways])) from None
-    if not (programs := _programs(production.objects, {name, label(project.folder.root.name)})):
+        raise _unrendered(project, candidate, error.findings[:10]) from None
+    if not (programs := _programs(production)):
         return None
-    main, program = _running(image, programs) if image else programs[0]
-    sources, renderings = {}, {}
+    if image:
+        programs = _chosen(programs, "--image", pods.repository(image) or image, _repository)
+    if project.choices.main:
+        programs = _chosen(programs, "--main", project.choices.main, lambda program: program[0].name)
+    rivals = _likeliest(project, programs, production.objects, name)
+    variants = {"": (candidate.production, production)}
     for variant, source in {"": candidate.usual, **candidate.variants}.items():
-        result = production if source == candidate.production else _variant(project, source, release, main, program)
-        if result or not variant:
-            sources[variant], renderings[variant] = (source, result) if result else (candidate.production, production)
-    return Rendered(sources, renderings, production.objects, main, program, release)
+        if source == candidate.production:
+            variants[variant] = source, production
+        elif result := _variant(project, source, release, rivals[0]):
+            variants[variant] = result
+    sources = {variant: source for variant, (source, _) in variants.items()}
+    renderings = {variant: result for variant, (_, result) in variants.items()}
+    return Rendered(sources, renderings, production.objects, *rivals[0], release, rivals)
 
 
-def _running(image: str, programs: Sequence[tuple[Found, Mapping[str, Any]]]) -> tuple[Found, Mapping[str, Any]]:
-    repositories = [pods.repository(container["image"]) for _, container in programs]
-    if pods.repository(image) not in repositories:
-        known = ", ".join(dict.fromkeys(repositories))
-        raise InvalidInput(f"no Deployment of the manifests runs {image}; --image takes one of: {known}")
-    return programs[repositories.index(pods.repository(image))]
+def require_one_program(project: Project, found: Rendered) -> None:
+    """The main Deployment gets the routes, and its image the folder's build. Among workers, any may be the main one."""
+    by_image = {project.command(image=_repository(each)): each for each in found.rivals}
+    project.choose("the manifests run several images that this folder may build", by_image)
+    if found.services or items(found.program, "ports"):
+        by_name = {project.command(main=workload.name): workload for workload, _ in found.rivals}
+        project.choose(f"several Deployments run {found.image}, and only one can get the requests", by_name)
 
 
-def _variant(
-    project: Project,
-    source: Source,
-    release: str,
-    main: Found,
-    program: Mapping[str, Any],
-) -> Rendering | None:
+def _unrendered(project: Project, candidate: Candidate, findings: Sequence[Finding]) -> InvalidInput:
+    """A hint about `values` names score.yaml, which does not exist yet."""
+    hints = {each: f"; {each.hint}" for each in findings if each.hint and "`values`" not in each.hint}
+    lines = [f"{each.file}: {each.message}{hints.get(each, '')}" for each in findings]
+    lines.append("Correct that, name other files by --manifests PATH, or leave them out by --manifests none")
+    if candidate.usual.tool is Tool.HELM and not hints:
+        lines.append("If a value is missing, set it in a new file. A stand-in will do for your image or a Secret. Run:")
+        lines.append(f"  {project.command(manifests=candidate.path, values=[*candidate.production.values, 'FILE'])}")
+    return InvalidInput("\n".join([f"{candidate.path} can't be rendered:", *lines]))
+
+
+def _chosen(programs: Sequence[Program], option: str, wanted: str, name: Callable[[Program], str]) -> list[Program]:
+    if fitting := [program for program in programs if name(program) == wanted]:
+        return fitting
+    known = ", ".join(dict.fromkeys(map(name, programs)))
+    raise InvalidInput(f"no Deployment of the manifests fits {wanted}; {option} takes one of: {known}")
+
+
+def _repository(program: Program) -> str:
+    return pods.repository(program[1]["image"])
+
+
+def _variant(project: Project, source: Source, release: str, main: Program) -> tuple[Source, Rendering] | None:
     """Return the objects of a variant, unless the first check would refuse the whole service for it."""
     try:
         result = rendering.render(Tree(project.folder.root), source, release, NAMESPACE)
     except Refused as error:
+        # The option's files that belong to no environment have the values that the chart requires of all.
+        general = [file for file in project.choices.values if file != NONE and not environment(file)]
+        if required := [file for file in general if file not in source.values]:
+            return _variant(project, replace(source, values=(*required, *source.values)), release, main)
         why = f"can't be rendered: {error.findings[0].message}"
     else:
-        image = pods.repository(program["image"])
-        deployments = [found for found in result.objects if found.kind == "Deployment"]
-        running = [found.name for found in deployments if image in _repositories(found)]
-        if len(running) == 1 or main.name in running:
-            return result
-        why = f"has no Deployment {main.name} that runs {image}"
+        running = {each[0].name for each in _programs(result) if _repository(each) == _repository(main)}
+        if len(running) == 1 or main[0].name in running:
+            return source, result
+        why = f"has no Deployment {main[0].name} that runs {_repository(main)}"
     what = ", ".join(source.values or source.paths)
     project.notes.append(Note("", what, f"is no variant, because it {why}", "it under `variants`, once that is mended"))
     return None
@@ -150,26 +186,37 @@ def _repositories(workload: Found) -> list[str]:
     return [pods.repository(str(each.get("image"))) for each in items(pods.spec(workload), "containers")]
 
 
-def _programs(objects: Sequence[Found], names: set[str]) -> list[tuple[Found, Mapping[str, Any]]]:
-    """Return the containers that may be the application's, each with its Deployment, the likeliest first."""
-    services = [found for found in objects if found.kind == "Service"]
-
-    def rank(pair: tuple[Found, Mapping[str, Any]]) -> tuple[bool, ...]:
-        workload, container = pair
-        image = label(images.name_of(container["image"]))
-        return (
-            image not in names,
-            bool(images.known(container["image"]).kind),
-            not any(name in image for name in names),
-            not any(pods.belongs(service, workload) for service in services),
-            workload.name not in names,
-            not _OF_A_FRONT.search(workload.name),
-            "front" not in workload.name,
-        )
-
-    deployments = [found for found in objects if found.kind == "Deployment"]
+def _programs(production: Rendering) -> list[Program]:
+    """Return the containers that may be the application's."""
+    deployments = [found for found in production.objects if found.kind == "Deployment"]
     pairs = [(found, container) for found in deployments for container in items(pods.spec(found), "containers")]
-    return sorted((pair for pair in pairs if _may_be_ours(pair[1])), key=rank)
+    return [pair for pair in pairs if _may_be_ours(pair[1])]
+
+
+def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[Found], name: str) -> list[Program]:
+    """Follow the team's build to the image, and its Ingress to the Deployment."""
+    dockerfile, names = builds.usual(project), {name, label(project.folder.root.name)}
+    passages = [passage for file, passage in automation.builds(project.folder) if file and file == dockerfile]
+    rules = ingress_rules.all_rules(objects)
+
+    def services(program: Program) -> set[str]:
+        return {found.name for found in objects if found.kind == "Service" and pods.belongs(found, program[0])}
+
+    def image(program: Program) -> str:
+        return images.name_of(program[1]["image"])
+
+    return automation.narrowed(
+        programs,
+        lambda each: any(images.is_named_in(image(each), passage) for passage in passages),
+        lambda each: label(image(each)) in names,
+        lambda each: not images.known(image(each)).kind,
+        lambda each: any(name in label(image(each)) for name in names),
+        lambda each: any(rule.service in services(each) and not rule.path.strip("/") for rule in rules),
+        lambda each: any(rule.service in services(each) for rule in rules),
+        services,
+        lambda each: items(each[1], "ports"),
+        lambda each: any(images.ends_with(each[0].name, name) for name in names),
+    )
 
 
 def _may_be_ours(container: Mapping[str, Any]) -> bool:

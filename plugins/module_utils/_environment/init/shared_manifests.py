@@ -6,7 +6,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import files
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
@@ -51,5 +50,5 @@ def _image_named_like(project: Project, name: str, own_images: Sequence[str]) ->
         fitting = ending or containing
         if len(fitting) == 1:
             return fitting[0]
-    why = f"the manifests run several images, and the names do not tell which one the folder {folder} builds"
-    raise InvalidInput(f"nothing is written: {why}. Add --image with one of: {', '.join(own_images)}")
+    doubt = f"the manifests run several images, and the names do not tell which one the folder {folder} builds"
+    return project.choose(doubt, {project.command(image=image): image for image in own_images})

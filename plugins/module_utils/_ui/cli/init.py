@@ -9,12 +9,13 @@ import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import inventory, own_manifests, plan, score_text
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import inventory, plan, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE, Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import output, plays
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
@@ -30,23 +31,9 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     if not line.words or not line.words[0]:
         raise InvalidInput("name the folder of the application: ./slipway init FOLDER")
     folder, check = Path(plays.absolute(line.words[0])), "check" in line.options
-    lists = {name: re.findall(r"[^,]+", line.options.get(name, "")) for name in ("file", "profile", "keep", "skip")}
-    files, dockerfile = [_inside(folder, each) for each in lists["file"]], line.options.get("dockerfile", "")
-    name, dockerfile = line.options.get("name", ""), dockerfile and _inside(folder, dockerfile)
     environment = next(iter(environments)) if len(environments) == 1 else "local"
     own = project / environments[environment] if environment in environments else None
-    manifests = line.options.get("manifests", "")
-    manifests = manifests if manifests in ("", own_manifests.NONE) else _inside(folder, manifests)
-    choices = Choices(
-        name=name,
-        files=files,
-        dockerfile=dockerfile,
-        profiles=lists["profile"],
-        keep=lists["keep"],
-        skip=lists["skip"],
-        manifests=manifests,
-        image=line.options.get("image", ""),
-    )
+    choices = _choices(folder, line.options)
     found = plan.make(
         project,
         own,
@@ -60,6 +47,15 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     told = [*_files(found, environment, check), *_elsewhere(plan.lacking(project, found, others))]
     told += [*(_contents(found) if check else ()), *_notes(found, environment), "", _next(found, environment, check)]
     return "\n".join(map(printable, told))
+
+
+def _choices(folder: Path, options: Mapping[str, str]) -> Choices:
+    given: dict[str, Any] = {name: options.get(name, "") for name in ("name", "image", "main", "stage")}
+    given |= {name: _inside(folder, options.get(name, "")) for name in ("dockerfile", "manifests")}
+    for name in ("file", "values", "profile", "keep", "skip"):
+        given[name] = re.findall(r"[^,]+", options.get(name, ""))
+    given |= {name: [_inside(folder, each) for each in given[name]] for name in ("file", "values")}
+    return Choices(**given, check="check" in options)
 
 
 def _ask(service: str, question: Question) -> Answer | None:
@@ -82,6 +78,8 @@ def _answer(answer: Answer) -> str:
 
 def _inside(folder: Path, name: str) -> str:
     """A file counts from the application's folder if it is there, and else from the user's."""
+    if name in ("", NONE):
+        return name
     path = folder / name if os.path.lexists(folder / name) or not os.path.lexists(name) else Path(name).absolute()
     return os.path.relpath(Path(os.path.realpath(path.parent), path.name), os.path.realpath(folder))
 

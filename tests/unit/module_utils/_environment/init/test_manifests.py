@@ -12,25 +12,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.download
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import questions
 from support.application import DOCKERFILE, Application
 from support.own_manifests import IMAGE, MARKET, check, deployment, repository, thing
+from support.team_objects import ingress, service, text
 
 NGINX = "nginx.ingress.kubernetes.io"
-
-
-def service(name="shop", port=80, **spec):
-    ports = [{"name": "web", "port": port, "targetPort": 8000}]
-    return thing("Service", name, spec={"selector": {"app": name}, "ports": ports, **spec})
-
-
-def ingress(annotations=None, host="shop.example.com", spec=None, **path):
-    backend = {"service": {"name": "shop", "port": {"number": 80}}}
-    rule = {"host": host, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend, **path}]}}
-    made = thing("Ingress", "shop", "networking.k8s.io/v1", spec={"rules": [rule], **(spec or {})})
-    made["metadata"]["annotations"] = annotations or {}
-    return made
-
-
-def text(*objects):
-    return yaml.safe_dump_all(objects)
 
 
 def init(folder, *objects, files=None, options=()):
@@ -144,7 +128,7 @@ def test_no_image_is_guessed_for_a_folder_with_another_name(tmp_path):
     app = two_programs(tmp_path, "client", "server")
     before = app.files()
     assert "shop/client --manifests ../k8s" in app.init().said
-    assert "Add --image with one of" in app.init("--manifests", "../k8s", folder="shop/client").said
+    assert "--image docker.io/acme/blog-api" in app.init("--manifests", "../k8s", folder="shop/client").said
     assert "takes one of" in app.init("--manifests", "../k8s", "--image", "acme/x", folder="shop/client").said
     assert app.files() == before
     for folder, name in {"client": "web", "server": "api"}.items():
@@ -326,8 +310,9 @@ def test_a_dockerfile_in_a_subfolder_may_build_the_whole_folder(tmp_path, files)
 def test_a_published_image_never_replaces_a_build_in_silence(tmp_path):
     files = {"a1/Dockerfile": DOCKERFILE, "b1/Dockerfile": DOCKERFILE, "k8s/all.yaml": text(deployment())}
     app = Application.of(tmp_path, files).init()
-    assert app.score()["containers"]["app"]["image"] == f"{IMAGE}:1"
-    assert "shop/b1 --manifests ../k8s" in " ".join(app.said.split())
+    assert (app.status != 0, "shop/b1 --manifests ../k8s" in app.said) == (True, True)
+    assert app.init("--dockerfile", "none").score()["containers"]["app"]["image"] == f"{IMAGE}:1"
+    assert "b1/Dockerfile: is not built" in app.said
 
 
 @pytest.mark.parametrize(

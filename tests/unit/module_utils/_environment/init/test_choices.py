@@ -1,0 +1,230 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``init`` follows the team's evidence, or prints a command for each candidate. Each such command must work."""
+
+import json
+import random
+import shlex
+import shutil
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import questions
+from support.application import DOCKERFILE, Application
+from support.own_manifests import IMAGE, deployment, repository, thing
+from support.team_objects import ingress, service, text
+
+SHOP = {"k8s/all.yaml": text(deployment(), service())}
+PYTHON = {"requirements.txt": "flask==3\n", "app.py": "app = Flask(__name__)\n"}
+CHART = {"chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "chart/values.yaml": "open: true\n"}
+CHART |= {"chart/templates/all.yaml": text(deployment(), service()), "Dockerfile": DOCKERFILE}
+BASE = {"k8s/base/app.yaml": text(deployment()), "k8s/base/kustomization.yaml": "resources: [app.yaml]\n"}
+TWO_PROGRAMS = f"{DOCKERFILE.replace('slim', 'slim AS web')}{DOCKERFILE.replace('slim', 'slim AS jobs')}"
+
+
+@pytest.fixture
+def programs():
+    if not all(map(fetch.answers, ("helm", "kustomize"))):
+        pytest.skip("Helm and Kustomize can't be downloaded")
+
+
+def outcomes(project, files):
+    """Type each printed command twice, each in a project of its own. Return `metadata.slipway` of all results."""
+    results, waiting, typed = [], [[str(project / "shop")]], []
+    for folder, *options in waiting:
+        assert [folder, *options] not in typed, "the advice leads in a circle"
+        typed.append([folder, *options])
+        shutil.rmtree(project, ignore_errors=True)
+        app = Application.of(project, files)
+        before = app.files()
+        if app.init(*options, folder=folder).status:
+            commands = [shlex.split(line)[2:] for line in app.said.splitlines() if line.startswith("  ./slipway init")]
+            assert (bool(commands), app.files()) == (True, before), app.said
+            waiting += commands
+            continue
+        results.append(app.score(folder)["metadata"].get("slipway", {}) | {"said": " ".join(app.said.split())})
+        assert all("Nothing changed" in app.init(*again, folder=folder).said for again in (options, ()))
+    return results
+
+
+def pipeline(**settings):
+    step = {"uses": "docker/build-push-action@v6", "with": {"push": True, "tags": f"{IMAGE}:1", **settings}}
+    return {".github/workflows/image.yml": {"jobs": {"image": {"steps": [step]}}}}
+
+
+def composed(**build):
+    return {"compose.yaml": {"services": {"web": {"image": IMAGE, "build": {"context": ".", **build}}}}}
+
+
+@pytest.mark.parametrize(
+    ("evidence", "expected"),
+    [
+        ({}, ["Dockerfile.alpine", "dev/build/Dockerfile"]),
+        (pipeline(file="./dev/build/Dockerfile"), ["dev/build/Dockerfile"]),
+        (pipeline(file="Dockerfile.alpine", tags="acme/shop-base"), ["Dockerfile.alpine", "dev/build/Dockerfile"]),
+        (composed(dockerfile="Dockerfile.${OS:-alpine}"), ["Dockerfile.alpine"]),
+        ({"Makefile": f"image:\n\tdocker build -t {IMAGE} \\\n -f Dockerfile.alpine .\n"}, ["Dockerfile.alpine"]),
+        (pipeline(file="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
+        (composed(dockerfile="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, [None, "Dockerfile.alpine"]),
+    ],
+)
+def test_the_dockerfile_follows_the_evidence_and_the_others_are_named(tmp_path, evidence, expected):
+    files = dict.fromkeys(["Dockerfile.alpine", "dev/build/Dockerfile", ".devcontainer/Dockerfile"], DOCKERFILE)
+    results = outcomes(tmp_path, SHOP | PYTHON | files | evidence)
+    built = [result.get("build", {}).get("containerfile") for result in results]
+    assert built == expected
+    assert all(file in str(result) for result in results for file in files)
+
+
+def test_a_recipe_replaces_no_dockerfile_in_silence(tmp_path):
+    app = Application.of(tmp_path, PYTHON | {"docker/api.Dockerfile": DOCKERFILE}).init()
+    assert (app.status != 0, "--dockerfile docker/api.Dockerfile" in app.said) == (True, True)
+    assert "docker/api.Dockerfile: is not built" in app.init("--dockerfile", "none").said
+    assert (tmp_path / "shop/Containerfile").exists()
+
+
+@pytest.mark.parametrize(
+    ("dockerfile", "evidence", "expected"),
+    [
+        (TWO_PROGRAMS, {}, ["web", "jobs"]),
+        (TWO_PROGRAMS, pipeline(target="web"), ["web"]),
+        (f"{DOCKERFILE.replace('slim', 'slim AS app')}FROM app AS test\nCMD pytest\n", {}, ["app"]),
+        (f"FROM elixir AS release\n{DOCKERFILE.replace('slim', 'slim AS app')}COPY --from=release /a /a\n", {}, [None]),
+    ],
+)
+def test_the_stage(tmp_path, dockerfile, evidence, expected):
+    results = outcomes(tmp_path, {"Dockerfile": dockerfile} | evidence)
+    assert [result.get("build", {}).get("target") for result in results] == expected
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_the_ingress_tells_the_main_deployment_whatever_the_names(tmp_path, seed):
+    names = random.Random(seed).sample(["api", "metrics", "frontend", "auth", "zoo"], 2)
+    objects = [each for name in sorted(names) for each in (deployment(name), service(name))]
+    entrance = ingress(backend={"service": {"name": names[0], "port": {"number": 80}}})
+    for more, expected in (([entrance], names[:1]), ([], sorted(names))):
+        results = outcomes(tmp_path, {"Dockerfile": DOCKERFILE, "k8s/all.yaml": text(*objects, *more)})
+        assert [result["manifests"]["main"] for result in results] == expected
+
+
+@pytest.mark.parametrize(("evidence", "expected"), [({}, ["acme/a", "acme/b"]), (pipeline(tags="acme/b"), ["acme/b"])])
+def test_the_image_follows_the_build(tmp_path, evidence, expected):
+    objects = [deployment(name, {"image": f"acme/{name}"}) for name in "ab"]
+    results = outcomes(tmp_path, {"Dockerfile": DOCKERFILE, "k8s/all.yaml": text(*objects)} | evidence)
+    assert [result["manifests"]["image"] for result in results] == expected
+
+
+@pytest.mark.parametrize(
+    ("folders", "script", "expected"),
+    [
+        (["k8s/non-prod", "k8s/prod"], "", ["k8s/prod"]),
+        (["k8s/dev", "k8s/prod-eu", "k8s/prod-us"], "", ["k8s/prod-eu", "k8s/prod-us"]),
+        ([".k8s", "old"], "", [".k8s", "old"]),
+        ([".k8s", "old"], "kubectl apply -f .k8s/", [".k8s"]),
+    ],
+)
+def test_the_manifests_of_production(tmp_path, folders, script, expected):
+    files = {f"{folder}/all.yaml": text(deployment()) for folder in folders}
+    results = outcomes(tmp_path, files | {"Dockerfile": DOCKERFILE, "deploy.sh": script})
+    assert [result["manifests"]["files"] for result in results] == expected
+    assert all(folder in str(result) for result in results for folder in folders)
+
+
+def test_manifests_count_in_any_style_and_others_are_named(tmp_path):
+    settings = thing("ConfigMap", "settings", data={"a": "b"})
+    files = {"k8s/a.json": json.dumps(deployment()), "k8s/b.yaml": json.dumps(service()), "Dockerfile": DOCKERFILE}
+    files |= {"docs/k8s/c.yaml": text(deployment()), "k8s/d.yaml.j2": text(settings), "k8s/notes.yaml": "a: 1"}
+    (result,) = outcomes(tmp_path, files)
+    assert result["manifests"]["files"] == ["k8s/a.json", "k8s/b.yaml"]
+    assert all(path in result["said"] for path in ("docs/k8s", "k8s/d.yaml.j2", "k8s/notes.yaml"))
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+@pytest.mark.parametrize(
+    ("names", "script", "expected"),
+    [
+        (["chart/values-non-prod.yaml", "chart/Values.Prod.yaml"], "", ["chart/Values.Prod.yaml"]),
+        (["env/production.yaml", "chart/ci/values.yaml"], "", ["env/production.yaml"]),
+        (["chart/prod-eu.yaml", "chart/prod-us.yaml"], "", ["chart/prod-eu.yaml", "chart/prod-us.yaml", "chart"]),
+        (["chart/live.yaml"], "", ["chart/live.yaml", "chart"]),
+        (["chart/a.yaml", "chart/prod.yaml"], "-f chart/a.yaml -f chart/prod.yaml", ["chart/a.yaml, chart/prod.yaml"]),
+    ],
+)
+def test_the_values_of_production(tmp_path, names, script, expected):
+    files = CHART | dict.fromkeys(names, "open: false\n") | {"deploy.sh": f"helm upgrade shop chart {script}"}
+    results = outcomes(tmp_path, files)
+    assert len(results) == len(expected)
+    for result, values in zip(results, expected, strict=True):
+        assert f"the routes follow {values}," in result["said"] or "variants" not in result["manifests"]
+        assert all(name in str(result) for name in names)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+def test_the_advice_for_a_required_value_keeps_the_values_of_production(tmp_path):
+    files = {"chart/values-prod.yaml": "open: false", "chart/values-qa.yaml": "open: true"}
+    files |= {"chart/templates/a.yaml": '# {{ required "a tag" .Values.tag }}'}
+    app = Application.of(tmp_path, CHART | files).init()
+    _, _, _, *options = shlex.split(app.said.splitlines()[-1].replace("FILE", "more.yaml"))
+    (tmp_path / "shop/more.yaml").write_text("tag: any")
+    written = app.init(*options).score()["metadata"]["slipway"]["manifests"]
+    assert written["variants"]["prod"]["values"] == ["chart/values-prod.yaml", "more.yaml"]
+    assert written["variants"]["qa"]["values"] == ["more.yaml", "chart/values-qa.yaml"]
+    assert written["values"] == ["more.yaml"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+@pytest.mark.parametrize(("names", "expected"), [(["prod-eu", "prod-us", "dev"], 2), (["staging", "live"], 1)])
+def test_the_overlay_of_production(tmp_path, names, expected):
+    overlays = {f"k8s/{name}/kustomization.yaml": "resources: [../base]\n" for name in names}
+    results = outcomes(tmp_path, BASE | overlays | {"Dockerfile": DOCKERFILE})
+    chosen = [result["manifests"]["kustomize"] for result in results]
+    assert chosen == (["k8s/prod-eu", "k8s/prod-us"] if expected == 2 else ["k8s/live"])
+
+
+def asked(tmp_path, main, files=None):
+    server = [deployment("store", {"image": "postgres:17"}), service("store")]
+    app = Application.of(tmp_path, {"Dockerfile": DOCKERFILE, "k8s/all.yaml": text(*main, *server), **(files or {})})
+    return " ".join(question.text for question in questions.read(app.init().score()["metadata"]))
+
+
+@pytest.mark.parametrize(
+    ("container", "names_it"),
+    [
+        ({"image": "busybox", "command": ["sh", "-c", "until nslookup store; do sleep 1; done"]}, True),
+        ({"image": "acme/wait", "env": [{"name": "FOR", "value": "store.default.svc:5432"}]}, True),
+        ({"image": IMAGE, "command": ["pg_isready", "-h", "store"]}, True),
+        ({"image": IMAGE, "command": ["./wait.sh"]}, True),
+        ({"image": "busybox", "volumeMounts": [{"name": "settings", "mountPath": "/etc/a"}]}, True),
+        ({"image": IMAGE, "command": ["fill", "store"], "env": [{"name": "DB_HOST", "value": "store"}]}, False),
+    ],
+)
+def test_each_container_that_names_a_replaced_server_is_a_question(tmp_path, container, names_it):
+    volumes = [{"name": "settings", "configMap": {"name": "settings"}}]
+    main = deployment(pod={"initContainers": [{"name": "first", **container}], "volumes": volumes})
+    settings = thing("ConfigMap", "settings", data={"a.ini": "host = store\n"})
+    texts = asked(tmp_path, [main, settings], {"wait.sh": "nc -z store 5432\n"})
+    assert ("container first of Deployment/shop call the old postgres" in texts) == names_it
+
+
+def test_a_password_in_a_variable_needs_no_edit(tmp_path):
+    given = {"DB_HOST": "store", "DB_PASSWORD": "Tr0ub4dor", "STRIPE_SECRET": "Corr3ctHorse"}
+    asked(tmp_path, [deployment(container={"env": [{"name": name, "value": value} for name, value in given.items()]})])
+    assert Application(tmp_path).score()["metadata"]["slipway"]["secrets"] == ["STRIPE_SECRET"]
+
+
+def test_a_pod_of_the_manifests_that_migrates_at_its_start_is_a_question(tmp_path):
+    main = deployment(container={"command": ["./start.sh"]})
+    texts = asked(tmp_path, [main], {"start.sh": "alembic upgrade head\ngunicorn a"})
+    assert "`alembic upgrade head` at its start" in texts
+
+
+@pytest.mark.parametrize("is_ignored", [False, True])
+def test_the_recipe_keeps_committed_static_files(tmp_path, is_ignored):
+    files = {"requirements.txt": "django==5\nwhitenoise==6\n", "manage.py": "", "out/staticfiles.json": "{}"}
+    app = Application.of(tmp_path, files | {".gitignore": "out" if is_ignored else ""})
+    repository(tmp_path)
+    app.init()
+    assert ("collectstatic" in (tmp_path / "shop/Containerfile").read_text()) == is_ignored
