@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import re
 from collections.abc import Iterator, Mapping
@@ -15,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.res
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import addresses, markup
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.addresses import Address
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.cookies import Jar
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.markup import Document, LoginForm
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.markup import Document, LoginForm, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import ASSET_ROLES, HTML, Outcome, Page, Rank, Role
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.ways import FINITE, Way
@@ -27,16 +28,22 @@ _MEDIA_TYPE = re.compile(r"[\w.+-]{1,40}/[\w.+-]{1,80}", re.ASCII)
 _COOKIE_NAME = re.compile(r"[\w.-]{1,40}", re.ASCII)
 _MOST_COOKIES = 10
 _LONGEST_TARGET = 2000
+_DIGEST = re.compile(r"(sha256|sha384|sha512)-([\w+/-]+)", re.ASCII)
+_URL_SAFE = str.maketrans("+/", "-_")
 _UPGRADE = "upgrade-insecure-requests"
 
 
 @dataclass(frozen=True)
 class Target:
-    """A path with its query, as it stands in a request. ``fate``: the outcome, if its address alone decides."""
+    """A path with its query, as it stands in a request. ``fate``: the outcome, if its address alone decides.
+
+    ``reference``: the element of a page that names this asset.
+    """
 
     role: Role
     text: str
     fate: Outcome | None = None
+    reference: Reference | None = field(default=None, compare=False)
 
     def page(self, outcome: Outcome) -> Page:
         """The query of a page that score.yaml names is no secret."""
@@ -115,7 +122,11 @@ def load_for(way: Way, target: Target, referrer: Loaded) -> Loaded:
     loaded = load(way, target, referrer.session)
     if target.role not in ASSET_ROLES or loaded.response is None:
         return loaded
-    return replace(loaded, page=replace(loaded.page, outcome=_of_asset(loaded, referrer)))
+    reference = target.reference or Reference(target.role, target.text)
+    page = replace(loaded.page, outcome=_of_asset(loaded, referrer, reference.is_module))
+    if page.outcome is Outcome.CONTENT and _is_altered(loaded.response, reference.integrity):
+        page = replace(page, outcome=Outcome.WRONG_TYPE, cause="does not match its attribute integrity")
+    return replace(loaded, page=page)
 
 
 def targets(way: Way, loaded: Loaded) -> Iterator[Target]:
@@ -133,7 +144,7 @@ def targets(way: Way, loaded: Loaded) -> Iterator[Target]:
             if may_follow and address.is_at(way.request):
                 yield Target(Role.LINK, address.target)
         elif not reference.address.startswith("#"):  # a script fills such an address in
-            yield from _asset(way, reference.role, address, is_upgraded=_UPGRADE in policies)
+            yield from _asset(way, reference, address, is_upgraded=_UPGRADE in policies)
 
 
 def leads_elsewhere(request: Request, location: str) -> bool:
@@ -141,15 +152,15 @@ def leads_elsewhere(request: Request, location: str) -> bool:
     return _following(request, request.url, address, ()) is Outcome.ELSEWHERE
 
 
-def _asset(way: Way, role: Role, address: Address, is_upgraded: bool) -> Iterator[Target]:
-    is_own = address.is_at(way.request)
+def _asset(way: Way, reference: Reference, address: Address, is_upgraded: bool) -> Iterator[Target]:
+    role, is_own = reference.role, address.is_at(way.request)
     text = address.target if is_own else address.with_host
     if address.is_astray(way.request, way.inner_hosts):
         yield Target(role, text, Outcome.ASTRAY)
     elif role is not Role.IMAGE and not (address.is_secure or is_upgraded):
         yield Target(role, text, Outcome.INSECURE)
     elif is_own:
-        yield Target(role, text)
+        yield Target(role, text, reference=reference)
 
 
 def _follow(way: Way, target: Target, session: Session, post: Post | None) -> tuple[Loaded, dict[str, bool]]:
@@ -227,7 +238,7 @@ def _outcome(response: Response, document: Document | None) -> Outcome:
     return Outcome.UNFINISHED if is_late or response.end is End.BROKEN else Outcome.CONTENT
 
 
-def _of_asset(asset: Loaded, referrer: Loaded) -> Outcome:
+def _of_asset(asset: Loaded, referrer: Loaded, is_module: bool) -> Outcome:
     """Tell whether a browser can use an asset. It may ask for a login only if its page does."""
     assert asset.response
     role, outcome, media_type = asset.page.role, asset.page.outcome, asset.response.media_type
@@ -238,10 +249,20 @@ def _of_asset(asset: Loaded, referrer: Loaded) -> Outcome:
     if media_type in HTML:
         is_login = asset.path == referrer.path != referrer.page.path.partition("?")[0]
         return Outcome.LOGIN if is_login else Outcome.WRONG_TYPE
-    is_strict = "nosniff" in asset.response.headers.get("x-content-type-options", "").lower()
+    is_strict = is_module or "nosniff" in asset.response.headers.get("x-content-type-options", "").lower()
     is_refused_style = role is Role.STYLE and media_type not in ("", "text/css")
     is_refused_script = role is Role.SCRIPT and is_strict and not media_type.endswith(("javascript", "ecmascript"))
     return Outcome.WRONG_TYPE if is_refused_style or is_refused_script else outcome
+
+
+def _is_altered(response: Response, integrity: str) -> bool:
+    """Tell whether a whole body has none of the digests of the strongest algorithm."""
+    digests = _DIGEST.findall(integrity)
+    if not digests or response.end is not End.WHOLE or "content-encoding" in response.headers:
+        return False
+    algorithm = max(name for name, _ in digests)
+    actual = base64.urlsafe_b64encode(hashlib.new(algorithm, response.body).digest()).decode().rstrip("=")
+    return (algorithm, actual) not in [(name, digest.translate(_URL_SAFE)) for name, digest in digests]
 
 
 def _page(target: Target, outcome: Outcome, response: Response) -> Page:

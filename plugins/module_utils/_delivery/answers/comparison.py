@@ -28,6 +28,8 @@ _GONE = (404, 410)
 _REFUSED_HOST = (400, 421)
 _SHOWN_PATH = 100
 _PLAIN_PATH = re.compile(r"[\w/.%~-]+", re.ASCII)
+_COOKIE_PREFIX = re.compile(r"(?i)\A__(host|secure)-")
+_DOWNLOAD = "application/octet-stream"
 _NAMED = 3
 _OF_THE_ACCOUNT = (Role.LOGIN, Role.PRIVATE)
 _LOGINS = {Role.LOGIN: "the login of the test account", Role.FORM: "a login with a made-up name"}
@@ -200,7 +202,7 @@ def _of_page(difference: Difference, spared: Collection[Role], is_sampled: bool)
 def _is_worse(page: Page, before: Page) -> bool:
     if before.rank is Rank.FAULT:
         return False
-    if page.is_slower or _is_laid_open(page, before):
+    if page.is_slower or _is_laid_open(page, before) or _has_become_download(page, before):
         return True
     if page.outcome is Outcome.SIGNED_OUT and page.role is Role.LOGIN:
         return before.outcome is not Outcome.SIGNED_OUT
@@ -216,8 +218,16 @@ def _is_laid_open(page: Page, before: Page) -> bool:
     return page.is_public and before.is_guarded and not before.is_public
 
 
+def _has_become_download(page: Page, before: Page) -> bool:
+    """A server does that if it no longer runs the page's PHP, or has lost its table of types."""
+    return page.role in (Role.ENTRY, Role.PRIVATE) and before.type in HTML and page.type == _DOWNLOAD
+
+
 def _lost_cookies(page: Page, before: Page) -> list[str]:
-    return [name for name in page.refused_cookies if name in before.cookies]
+    """A cookie that gains a prefix must meet stricter rules."""
+    same = [name for name in page.refused_cookies if name in before.cookies]
+    gone = set(before.cookies) - set(page.cookies)
+    return same or [name for name in page.refused_cookies if _COOKIE_PREFIX.sub("", name) in gone]
 
 
 def _evidence(page: Page, before: Page) -> float:
@@ -280,6 +290,8 @@ def _with_before(page: Page, before: Page | None) -> str:
         return times(page, before)
     if _is_laid_open(page, before):
         return "strangers now get, too; if they should, take it out of smoke.login.pages"
+    if _has_become_download(page, before):
+        return f"has the type {page.type}, so browsers download it (before: {before.type})"
     if page.is_flaky or (page.failures and before.is_flaky):
         return f"{_now(page)} (before: {before.failures} of {before.requests})"
     if lost := _lost_cookies(page, before):
@@ -311,7 +323,7 @@ def _now(page: Page) -> str:
     return {
         Outcome.EMPTY: f"answers {page.status} with an empty body",
         Outcome.SIGNED_OUT: "treats the test account as a stranger",
-        Outcome.WRONG_TYPE: f"answers {page.status} with the type {page.type or 'left out'}",
+        Outcome.WRONG_TYPE: page.cause or f"answers {page.status} with the type {page.type or 'left out'}",
         Outcome.INSECURE: "is named with http://, so browsers block it",
         Outcome.UNFINISHED: f"answers {page.status}, but does not finish its body",
         Outcome.LOOP: "redirects in a loop",

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import codecs
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -29,6 +28,8 @@ _OF_SCRIPTS = re.compile(r"\A(on|hx-|download)|method|confirm|remote")
 _SCRIPT_TYPES = ("", "module", "text/javascript", "application/javascript")
 _LABELS = ("class", "id", "alt", "title", "aria-label")
 _PASSWORD = "input[type=password i]"
+_TYPED_PASSWORD = f"{_PASSWORD}[name]"
+"""A field without a name is sent to nobody. Some forms have one to mislead a browser's autofill."""
 _NAME = "input[name]:is(:not([type]), [type=text i], [type=email i], [type=tel i]):not([hidden], [tabindex='-1'])"
 _SUBMIT = "input[type=submit i], button:is(:not([type]), [type=submit i])"
 _AT_ONCE = 1
@@ -37,8 +38,12 @@ _AT_ONCE = 1
 
 @dataclass(frozen=True)
 class Reference:
+    """``integrity``: the digests of which its content must have one. ``is_module``: it is a JavaScript module."""
+
     role: Role
     address: str
+    integrity: str = ""
+    is_module: bool = False
 
 
 @dataclass(frozen=True)
@@ -71,6 +76,7 @@ class Document:
         except LookupError:  # browsers ignore a character set that they don't know
             tree = turbohtml.parse(self._response.body, scripting=True)
         tree.remove("template")
+        _gather_fields(tree)
         return tree
 
     @cached_property
@@ -112,7 +118,7 @@ class Document:
     @cached_property
     def login_form(self) -> LoginForm | None:
         """The first form with a single password field. One with more makes an account or changes a password."""
-        forms = [form for form in self._tree.select("form") if len(form.select(_PASSWORD)) == 1]
+        forms = [form for form in self._tree.select("form") if len(_passwords(form)) == 1]
         forms.sort(key=lambda form: bool(form.select("input[autocomplete=new-password i]")))
         return _login_form(forms[0]) if forms else None
 
@@ -154,28 +160,49 @@ def _is_unsafe(address: str, link: Element) -> bool:
 def _asset(element: Element) -> Reference | None:
     if element.tag == "img":
         return Reference(Role.IMAGE, _value(element, "src"))
+    integrity = _value(element, "integrity")
     if element.tag == "script":
-        is_run = _value(element, "type").lower() in _SCRIPT_TYPES and "nomodule" not in element.attrs
-        return Reference(Role.SCRIPT, _value(element, "src")) if is_run else None
+        kind = _value(element, "type").lower()
+        is_run = kind in _SCRIPT_TYPES and "nomodule" not in element.attrs
+        return Reference(Role.SCRIPT, _value(element, "src"), integrity, kind == "module") if is_run else None
     relations = _value(element, "rel").lower().split()
     if "stylesheet" in relations and "disabled" not in element.attrs:
-        return Reference(Role.STYLE, _value(element, "href"))
-    return Reference(Role.SCRIPT, _value(element, "href")) if "modulepreload" in relations else None
+        return Reference(Role.STYLE, _value(element, "href"), integrity)
+    if "modulepreload" in relations:
+        return Reference(Role.SCRIPT, _value(element, "href"), integrity, is_module=True)
+    return None
+
+
+def _gather_fields(tree: Tree) -> None:
+    """Move each field that names its form into that form."""
+    fields = tree.select(":is(input, select, textarea, button)[form]")
+    forms = {_value(form, "id"): form for form in tree.select("form[id]")} if fields else {}
+    for field in fields:
+        form = forms.get(_value(field, "form"))
+        if form is not None and field.closest("form") != form:
+            form.append(field.extract())
+
+
+def _passwords(form: Element) -> list[Element]:
+    return form.select(_TYPED_PASSWORD) or form.select(_PASSWORD)
 
 
 def _login_form(form: Element) -> LoginForm:
-    """Pressing Enter in a field sends the first button, too."""
+    """A user presses the button below the password. A form around the whole page has others, such as for a search."""
     fields = form.form_data()
-    button = form.select_one(_SUBMIT)
+    controls = form.select(f"{_NAME}, {_PASSWORD}, {_SUBMIT}")
+    place = controls.index(_passwords(form)[0])
+    buttons = [control for control in (*controls[place:], *controls[:place]) if control.matches(_SUBMIT)]
+    button = buttons[0] if buttons else None
     if button is not None and _value(button, "name"):
         fields.append((_value(button, "name"), _value(button, "value")))
-    names = list(_fields_before_password(form))
+    names = [control for control in controls[:place] if control.matches(_NAME)]
     marked = [field for field in names if {"username", "email"} & set(_value(field, "autocomplete").split())]
     username = next(reversed(marked or names), None)
-    password = _value(form.select(_PASSWORD)[0], "name")
+    password = _value(controls[place], "name")
     return LoginForm(
-        action=_value(form, "action"),
-        is_posted=_value(form, "method").lower() == "post" and bool(password),
+        action=_of_submission(form, button, "action"),
+        is_posted=_of_submission(form, button, "method").lower() == "post" and bool(password),
         fields=tuple(fields),
         username="" if username is None else _value(username, "name"),
         password=password,
@@ -183,8 +210,7 @@ def _login_form(form: Element) -> LoginForm:
     )
 
 
-def _fields_before_password(form: Element) -> Iterator[Element]:
-    for field in form.select(f"{_NAME}, {_PASSWORD}"):
-        if field.matches(_PASSWORD):
-            return
-        yield field
+def _of_submission(form: Element, button: Element | None, attribute: str) -> str:
+    """A button's formaction and formmethod override the attributes of its form."""
+    overriding = "" if button is None else _value(button, f"form{attribute}")
+    return overriding or _value(form, attribute)

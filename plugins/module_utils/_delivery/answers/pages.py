@@ -91,8 +91,8 @@ class Page:
     the same as the test account.
 
     The fields that are not compared are not stored. ``via``: the first status and the last path of its redirects.
-    ``is_slower``: than before, lastingly. ``cause``: of a failed login. ``doubt``: why it is neither good nor bad.
-    ``referrer``: the page behind the login that needs it or links to it.
+    ``is_slower``: than before, lastingly. ``cause``: of a failed login or a refused asset.
+    ``doubt``: why it is neither good nor bad. ``referrer``: the page behind the login that needs it or links to it.
     """
 
     role: Role

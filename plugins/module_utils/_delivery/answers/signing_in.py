@@ -8,12 +8,12 @@ import json
 import re
 import secrets
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 from urllib.parse import urlencode, urljoin
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import Unreadable, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.response import Response
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import browsing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.account import Account
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.browsing import Loaded, Post, Session, Target
@@ -23,7 +23,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers
 
 _FOR_BROWSERS, _FOR_APIS = "text/html,*/*;q=0.8", "application/json,*/*;q=0.8"
 _FORM_TYPE = "application/x-www-form-urlencoded"
-_NAMES_TOKEN = re.compile(r"(?i)(?!.*(refresh|csrf|xsrf|id_token))(.*(token|jwt)|access|key)")
+_NAMES_OF_TOKENS = (
+    re.compile(r"(?i)access(_?token)?|token|jwt"),
+    re.compile(r"(?i)(?!.*(refresh|csrf|xsrf|id_?token))(.*(token|jwt)|key)"),
+    re.compile(r"(?i)id_?token"),
+)
+"""The likeliest first."""
 _TOKEN = re.compile(r"[ -~]+")
 _SAME_SIZE = 0.2
 """The share by which two answers with the same content may differ, as by a name or a time."""
@@ -152,17 +157,31 @@ def _at_api(way: Way, account: Account, credentials: Mapping[str, Any]) -> Loade
     post = Post(body.encode(), {"Content-Type": media_type, "Origin": f"https://{way.request.authority}"})
     answer = browsing.load(way, Target(Role.LOGIN, target_of(account.post)), new_session(account), post)
     answer = replace(answer, page=replace(answer.page, path=""))
-    token = ""
-    with suppress(Unreadable):  # its session may be in a cookie
-        token = next(_tokens(read_json(answer.response.body if answer.response else b"", "the login's answer")), "")
+    token = _token_in(answer.response, account) if answer.response else ""
     return _with_token(answer, account, token) if token else answer
 
 
-def _tokens(value: Any) -> Iterator[str]:
+def _token_in(response: Response, account: Account) -> str:
+    """Return "" if it has none: the session may be in a cookie."""
+    header, _, scheme = account.header.partition(":")
+    if in_header := response.headers.get(header.lower()):
+        return in_header.removeprefix(scheme.strip()).strip()
+    try:
+        content = read_json(response.body, "the login's answer")
+    except Unreadable:
+        return ""
+    if isinstance(content, str):
+        return "" if response.cookies else content  # beside a cookie, it is a message
+    texts = list(_texts(content))
+    named = (text for pattern in _NAMES_OF_TOKENS for name, text in texts if pattern.fullmatch(name))
+    return next(named, "")
+
+
+def _texts(value: Any) -> Iterator[tuple[str, str]]:
     for name, inner in value.items() if isinstance(value, dict) else ():
-        if isinstance(inner, str) and _NAMES_TOKEN.fullmatch(name):
-            yield inner
-        yield from _tokens(inner)
+        if isinstance(inner, str):
+            yield name, inner
+        yield from _texts(inner)
 
 
 def _with_token(login: Loaded, account: Account, token: str) -> Loaded:

@@ -20,6 +20,8 @@ REQUESTS = 3
 """Requests in a row whose median is the time of a page."""
 _CALM_ROUNDS, _MOST_ROUNDS = 2, 4
 _PAUSE = 3.0
+_WARM_UP_SECONDS = 30.0
+"""Time in which a new pod may still compile its code or fill its caches."""
 _WORK_SECONDS = 0.1
 _CROWDED = 1.3
 """The factor by which work takes longer if other programs want the same processor."""
@@ -41,8 +43,10 @@ def is_slower(now: int | None, before: int | None) -> bool:
 
 def judged(way: Way, page: Page, before: Page, load: Callable[[], Loaded]) -> Page:
     """Time a page that looks slower again after pauses. A single quick round clears it."""
-    calm_rounds = 0
-    for _ in range(_MOST_ROUNDS):
+    warm = way.clock.monotonic() + _WARM_UP_SECONDS
+    calm_rounds, rounds = 0, 0
+    while rounds < _MOST_ROUNDS or way.clock.monotonic() < warm:
+        rounds += 1
         way.clock.sleep(_PAUSE)
         was_busy = _is_crowded(way)
         measured = milliseconds([load() for _ in range(REQUESTS)])
@@ -52,8 +56,10 @@ def judged(way: Way, page: Page, before: Page, load: Callable[[], Loaded]) -> Pa
         if not is_slower(measured, before.milliseconds):
             return page
         calm_rounds += not (was_busy or _is_crowded(way) or _is_far(way, measured))
-        if calm_rounds == _CALM_ROUNDS:
-            return replace(page, is_slower=True)
+        if calm_rounds >= _CALM_ROUNDS and way.clock.monotonic() >= warm:
+            break
+    if calm_rounds >= _CALM_ROUNDS:
+        return replace(page, is_slower=True)
     return replace(page, doubt=f"{comparison.times(page, before)}, but {_BUSY}")
 
 

@@ -133,6 +133,7 @@ class Visitor:
         timed = self._timed(loads, load, before)
         if not timed.is_slower:
             loads += self._sample(load, loads, before)
+            timed = self._timed_after_sample(timed, loads, load, before)
         summed = _with_time(_summed(loads), timed)
         return replace(summed, page=comparison.with_enough_requests(summed.page, before, SAMPLE))
 
@@ -145,6 +146,16 @@ class Visitor:
         page = timing.judged(self._way, page, before, load)
         self._may_time = not (page.is_slower or page.doubt)  # one such page decides, and each takes long
         return page
+
+    def _timed_after_sample(self, first: Page, loads: Sequence[Loaded], load: Load, before: Page | None) -> Page:
+        """The first requests may meet cold caches, and a leak shows only after some. So the later time counts."""
+        latest = timing.milliseconds(loads[-timing.REQUESTS :])
+        has_changed = timing.is_slower(latest, first.milliseconds) or timing.is_slower(first.milliseconds, latest)
+        if not has_changed or first.doubt or self._way.is_throttled:
+            return first
+        # The requests of a sample may wait for each other.
+        timed = self._timed([load() for _ in range(timing.REQUESTS)], load, before)
+        return first if timed.milliseconds is None else timed
 
     def _sample(self, load: Load, known: Sequence[Loaded], before: Page | None) -> list[Loaded]:
         """Return the further requests. A program with a single worker must answer all that wait in half their time."""

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A visit sends the requests that a browser would send, and refuses what a browser would refuse."""
 
+import base64
+import hashlib
 import random
 from html.entities import html5
 
@@ -130,3 +132,43 @@ def test_an_asset_gets_the_cookies_of_its_page(visit):
     status, body, headers = site.pages["/"]
     visit(site.having({"/": (status, body, headers | {"Set-Cookie": "a=1"})}))
     assert visit.server.headers["Cookie"] == "a=1"
+
+
+def test_a_form_has_the_fields_that_name_it_and_the_action_of_its_button():
+    page = """<input form="in" name="user"><form id="in"></form><input form="in" type="password" name="word">
+    <button form="in" formaction="/session" formmethod="POST">Go</button>"""
+    form = markup.Document(Response(200, {}, page.encode())).login_form
+    assert (form.username, form.password, form.action, form.is_posted) == ("user", "word", "/session", True)
+
+
+def digest(algorithm, content):
+    return f"{algorithm}-{base64.b64encode(hashlib.new(algorithm, content).digest()).decode()}"
+
+
+@pytest.mark.parametrize(
+    ("attributes", "media_type", "said"),
+    [
+        ("", "text/plain", ""),
+        ('type="module"', "text/plain", "answers 200 with the type text/plain"),
+        (f'integrity="{digest("sha256", b"old")} {digest("sha512", b"new")}?x"', "text/javascript", ""),
+        ('integrity="md5-unknown"', "text/javascript", ""),
+        (f'integrity="{digest("sha384", b"old")}"', "text/javascript", "does not match its attribute integrity"),
+    ],
+)
+def test_a_script_must_meet_the_demands_of_its_element(visit, attributes, media_type, said):
+    page = html(f'<script src="/new.js" {attributes}></script>')
+    new = Site({"/": page, "/new.js": (200, b"new", {"Content-Type": media_type})})
+    assert failures(visit, Site.of("/old.js"), new) == (said and f"needs the script /new.js, which {said}")
+
+
+@pytest.mark.parametrize(
+    ("headers", "said"),
+    [
+        ({"Set-Cookie": "__Host-id=1; Path=/; Secure; Domain=shop.localhost"}, "sets the cookie __Host-id so that"),
+        ({"Content-Type": "application/octet-stream"}, "so browsers download it"),
+    ],
+)
+def test_a_header_that_spoils_a_page_fails(visit, headers, said):
+    status, body, usual = html("Shop")
+    old = Site({"/": (status, body, usual | {"Set-Cookie": "id=1"})})
+    assert said in failures(visit, old, Site({"/": (status, body, usual | headers)}))

@@ -112,6 +112,8 @@ GOOD_CHANGES = {
     "a front page for strangers": {"greeting": html("Welcome to the shop, with all its news. " * 9)},
     "a page to change the password": {"pages": {"/orders": html('<form method="post"><input type="password" name="new"></form>')}},
     "more fields": {"fields": f'<input name="trap" tabindex="-1">{FIELDS}<input type="checkbox" name="stay"><input name="code">'},
+    "a search button in the form": {"fields": f'<input name="q"><button name="find">Find</button>{FIELDS}'},
+    "a field against autofill": {"fields": f'<input type="password" hidden>{FIELDS}'},
     "a stricter policy": {
         "headers": {"Referrer-Policy": "no-referrer, same-origin"},
         "session_cookie": "Path=/; SameSite=Strict",
@@ -226,3 +228,19 @@ def test_the_answer_to_a_made_up_name_is_compared(visit):
         said = comparison.reasons(compared(visit, members(), members(**change), None).failures)
         assert said.startswith(f"answers {status}")
         assert said.endswith("after a login with a made-up name")
+
+
+@pytest.mark.parametrize(
+    ("content", "headers"),
+    [
+        ({"IdToken": "other", "RefreshToken": "other", "AccessToken": "right"}, {}),
+        ({"user": {"device_token": "other"}, "data": {"token": "right"}}, {}),
+        ({"id_token": "right"}, {}),
+        ("right", {}),
+        ({"user": {}}, {"Authorization": "Bearer right"}),
+    ],
+)
+def test_the_token_of_an_api_is_found(visit, content, headers):
+    api = Members(PAGES, sessions={"right"})
+    api.take = lambda *_: (200, json.dumps(content).encode(), JSON | headers)
+    assert compared(visit, None, api, BY_JSON) == comparison.Comparison()

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Samples have their real size here, and pages take their time on a simulated clock."""
 
+import itertools
 import random
 import time
 from dataclasses import replace
@@ -54,6 +55,22 @@ def test_a_page_that_is_slow_only_for_a_while_or_now_and_then_passes(visit):
     chance, warm = random.Random(120), visit.world.now + 12
     for seconds in (lambda: 2.0 if visit.world.now < warm else 0.05, lambda: chance.choice([0.05, 0.05, 0.06, 3.0])):
         assert comparison.compare(before, visit(Site({"/": taking(visit, seconds)}), before)) == comparison.Comparison()
+
+
+def test_a_page_may_warm_up_for_half_a_minute(visit):
+    before = visit(Site({"/": taking(visit, 0.01)}))
+    warm = visit.world.now + 25
+    new = Site({"/": taking(visit, lambda: 0.35 if visit.world.now < warm else 0.02)})
+    assert comparison.compare(before, visit(new, before)) == comparison.Comparison()
+
+
+@pytest.mark.parametrize(("first_of_old", "first_of_new"), [(0.4, 0.3), (0.01, 0.01)])
+def test_the_first_requests_do_not_decide_the_time(visit, monkeypatch, first_of_old, first_of_new):
+    monkeypatch.setattr(visiting, "_AT_ONCE", 1)  # requests at the same time would add up on this clock
+    old = itertools.chain([first_of_old] * 5, itertools.repeat(0.01))
+    new = itertools.chain([first_of_new] * 5, itertools.repeat(0.3))
+    found = compared(visit, taking(visit, old.__next__), taking(visit, new.__next__))
+    assert comparison.reasons(found.failures) == "takes 300 ms (before: 10 ms)"
 
 
 def test_a_busy_machine_makes_a_slower_page_unknown(visit):
