@@ -17,19 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.collection 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
 
-_IMPORT = re.compile(
-    r"""
-    ^(?:[^#"'\n] | "[^"\n]*" | '[^'\n]*')*  # no comment
-    ["']?[\w.]*import_playbook["']?[ \t]*:
-    \s*(?:[>|][+-]?\s+)?  # the value may begin in the next line
-    ("[^"\n]*" | '[^'\n]*' | [^\s,}]+)
-    """,
-    re.MULTILINE | re.VERBOSE,
-)
 _OF_SLIPWAY = re.compile(r"slipway[./]platform[./](?:playbooks/)?(\w+)")
 """The name in the collection, or a path into it."""
 _OWN_FOLDER = re.compile(r"\A\{\{ *playbook_dir *\}\}/")
-_PLAY = re.compile(r"""^[^#\n]*\bhosts["']?:""", re.MULTILINE)
 _LAST_STAGE = {"site": "deploy"}
 """A team may import the stages one by one, to put its plays between them."""
 
@@ -43,6 +33,12 @@ class OwnPlaybook:
     has_plays: bool
 
 
+@dataclass(frozen=True)
+class _Content:
+    imports: tuple[str, ...]
+    has_plays: bool
+
+
 def named(project: Path, name: str) -> Path | None:
     """Return the project's file with the name of a playbook, whatever it does."""
     return next(_files(project, name), None)
@@ -51,10 +47,10 @@ def named(project: Path, name: str) -> Path | None:
 def find(project: Path, name: str) -> OwnPlaybook | None:
     """Return the project's playbook that takes the place of ``slipway.platform.<name>``."""
     for path in _files(project, name):
-        texts: dict[Path, str] = {}
-        imported = set(_of_slipway(path.resolve(), texts))
+        contents: dict[Path, _Content] = {}
+        imported = set(_of_slipway(path.resolve(), contents))
         if imported & {name, _LAST_STAGE.get(name)}:
-            return OwnPlaybook(path, tuple(texts), any(map(_PLAY.search, texts.values())))
+            return OwnPlaybook(path, tuple(contents), any(each.has_plays for each in contents.values()))
     return None
 
 
@@ -63,20 +59,35 @@ def _files(project: Path, name: str) -> Iterator[Path]:
     return filter(Path.is_file, candidates)
 
 
-def _of_slipway(path: Path, texts: dict[Path, str]) -> Iterator[str]:
-    """Yield the names of Slipway's playbooks that a file imports, and add the team's files on the way to ``texts``."""
+def _of_slipway(path: Path, contents: dict[Path, _Content]) -> Iterator[str]:
+    """Yield the names of Slipway's playbooks that a file imports, and add the team's own files to ``contents``."""
     if path.parent == (ROOT / "playbooks").resolve():  # a clone imports them by their paths
         yield path.stem
         return
-    if path in texts:
+    if path in contents:
         return
     try:
-        texts[path] = read_file(path, KEPT).decode(errors="replace")
+        contents[path] = _parsed(read_file(path, KEPT).decode(errors="replace"))
     except (OSError, SlipwayError):  # a playbook of another collection, or one whose absence Ansible reports
         return
-    for written in _IMPORT.findall(texts[path]):
-        target = _OWN_FOLDER.sub("", written.strip("\"'"))
+    for written in contents[path].imports:
+        target = _OWN_FOLDER.sub("", written.strip())
         if ours := _OF_SLIPWAY.search(target):
             yield ours[1]
         else:
-            yield from _of_slipway((path.parent / target).resolve(), texts)
+            yield from _of_slipway((path.parent / target).resolve(), contents)
+
+
+def _parsed(text: str) -> _Content:
+    """Read only the nodes, since Ansible has tags of its own, such as !vault."""
+    import yaml  # most commands find no such file
+
+    try:
+        root = yaml.compose(text, Loader=yaml.SafeLoader)
+    except (yaml.YAMLError, RecursionError):
+        # Ansible must get the file, to report the mistake. Otherwise, the run would go on without the team's plays.
+        return _Content(tuple(re.findall(r"\S*slipway\S*|[\w./-]+\.ya?ml", text)), has_plays=True)
+    entries = root.value if isinstance(root, yaml.SequenceNode) else ()
+    pairs = [pair for entry in entries if isinstance(entry, yaml.MappingNode) for pair in entry.value]
+    imports = [str(value.value) for key, value in pairs if str(key.value).endswith("import_playbook")]
+    return _Content(tuple(imports), any(key.value == "hosts" for key, _ in pairs))

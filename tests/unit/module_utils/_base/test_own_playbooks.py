@@ -4,7 +4,9 @@
 
 import random
 import re
+import shlex
 import subprocess
+import sys
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import own_playbooks
@@ -29,7 +31,8 @@ FORMS = (
 def chosen_by_the_pipeline(project, name):
     script = (CHECKOUT / "examples/project/scripts/deliver").read_text()
     functions = re.findall(r"(?ms)^(?:targets_of|imports_of|playbook_for)\(\) \{.*?^\}", script)
-    lines = ["set -euo pipefail", "say() { :; }", *functions, f"playbook_for {name}"]
+    lines = ["set -euo pipefail", f'python3() {{ {shlex.quote(sys.executable)} "$@"; }}']
+    lines += ["say() { :; }", *functions, f"playbook_for {name}"]
     return subprocess.check_output(["bash", "-c", "\n".join(lines)], cwd=project, text=True).strip()
 
 
@@ -38,6 +41,7 @@ def chosen_by_the_verb(project, name, told=None):
     return session.playbook(name, {})[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(25))
 def test_a_playbook_counts_if_it_leads_to_slipways(tmp_path, seed):
     chance = random.Random(seed)
@@ -59,6 +63,7 @@ def test_a_playbook_counts_if_it_leads_to_slipways(tmp_path, seed):
     assert bool(told) != counts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize(
     "target",
@@ -69,6 +74,22 @@ def test_each_spelling_of_an_import_counts(tmp_path, form, target):
     (tmp_path / "inner.yml").write_text('- import_playbook: "{{ playbook_dir }}/our plays.yml"\n')
     (tmp_path / "our plays.yml").write_text(form.format("slipway.platform.site"))
     assert chosen_by_the_verb(tmp_path, "site") == chosen_by_the_pipeline(tmp_path, "site") == "site.yml"
+
+
+@pytest.mark.parametrize(
+    ("text", "counts"),
+    [
+        ("- hosts: web\n  vars:\n    example: |\n      - import_playbook: slipway.platform.site\n", False),
+        ("- hosts: web\n  vars: {import_playbook: slipway.platform.site}\n", False),
+        ("- hosts: web\n  vars: {key: !vault text}\n- import_playbook: slipway.platform.site\n", True),
+        ("- hosts: [web\n- import_playbook: slipway.platform.site\n", True),
+        ("", False),
+    ],
+)
+def test_only_a_real_import_counts_but_a_typo_does_not_hide_it(tmp_path, text, counts):
+    (tmp_path / "site.yml").write_text(text)
+    chosen = "site.yml" if counts else "slipway.platform.site"
+    assert chosen_by_the_verb(tmp_path, "site") == chosen_by_the_pipeline(tmp_path, "site") == chosen
 
 
 def test_a_playbook_for_servers_does_not_hide_the_one_with_the_other_suffix(tmp_path):
