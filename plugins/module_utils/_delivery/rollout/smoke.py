@@ -28,7 +28,7 @@ _SWITCHED_SECONDS = 15.0
 """Time in which it learns that testers get them. Until then, the old version answers."""
 _NOBODY = (404, 502, 503, 504)
 _WIDTH = 240
-_FOR_ADDRESS = "only a command in a pod of its own gets SMOKE_URL; write `image: .` under smoke"
+_FOR_ADDRESS = "only a command in a pod of its own gets the address of users and the CA; write `image: .` under smoke"
 
 
 @dataclass(frozen=True)

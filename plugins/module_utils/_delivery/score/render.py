@@ -122,7 +122,7 @@ def render(context: Context) -> list[Manifest]:
         if item not in found:
             found.append(item)
     joined = adopted.joined(context, found) if context.workload.adopted else found
-    return smoke_pods.with_images(context, joined)
+    return smoke_pods.with_images(context, smoke_pods.with_own_address(context, joined))
 
 
 def render_all(found: Sequence[Context], settings: Settings, with_namespace: bool) -> list[Manifest]:

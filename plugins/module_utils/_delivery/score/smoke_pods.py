@@ -8,6 +8,7 @@ They are no objects of a release. Its Deployment names their images, so that the
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from copy import deepcopy
 from dataclasses import replace
 from typing import Any
 
@@ -24,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.w
 NOTE = ".slipway-smoke"
 """A file that a release adds to a service's description: the digests of its image and its ``smoke.stage``."""
 _COMPONENT = "smoke"
+_URL = "SMOKE_URL"
 _LIMITS = {"memory": "1Gi"}
 """A browser does not start within the default of a service."""
 _NOTHING = Configuration([], [], [], [], [])
@@ -57,6 +59,32 @@ def with_images(context: Context, manifests: Sequence[Manifest]) -> list[Manifes
     annotations = deployment["metadata"].get("annotations", {}) | {SMOKE_IMAGES: ",".join(sorted(images))}
     annotated = deployment | {"metadata": deployment["metadata"] | {"annotations": annotations}}
     return [annotated if each is deployment else each for each in manifests]
+
+
+def with_own_address(context: Context, manifests: Sequence[Manifest]) -> list[Manifest]:
+    """Return a service's manifests, with SMOKE_URL for a command that runs inside the service's pod.
+
+    From there, the address of users would lead to the old version. The variable is the container's, because a command
+    can't be given one, and the image may have no shell.
+    """
+    workload, address = context.workload, _loopback_address(context)
+    if not (workload.smoke.get("command") and address) or workload.smoke_container or _URL in workload.main.variables:
+        return list(manifests)
+    deployment = deployments(manifests)[context.name]
+    informed = deepcopy(deployment)
+    container = informed["spec"]["template"]["spec"]["containers"][0]
+    own = container.get("env") or []
+    if all(each["name"] != _URL for each in own):
+        container["env"] = [*own, {"name": _URL, "value": address}]
+    return [informed if each is deployment else each for each in manifests]
+
+
+def _loopback_address(context: Context) -> str:
+    page = next((route for route in context.routes if not route.grpc), None)
+    if page:
+        return f"http://127.0.0.1:{page.port.target}{page.rewrite or page.path}".removesuffix("/")
+    ports = [*(route.port for route in context.routes), *context.workload.ports]
+    return f"http://127.0.0.1:{ports[0].target}" if ports else ""
 
 
 def _address(context: Context) -> str:

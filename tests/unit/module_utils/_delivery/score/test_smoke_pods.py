@@ -10,7 +10,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.admission import images_in
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import smoke_pods
 from support import score
-from support.own_manifests import check, deployment, refusal, render, service
+from support.own_manifests import check, deployment, pod, refusal, render, service
 from support.pod_security import violations
 from support.rollout import SCORE
 
@@ -33,6 +33,14 @@ def only_pod(rendered):
 def test_a_plain_command_stays_in_the_pod_of_the_service(tmp_path):
     smoke = render(shop(tmp_path, '{command: [sh, -c, "check ${HOME}"]}')).strategies[0]["smoke"]
     assert smoke == {"requests": [], "command": ["sh", "-c", "check ${HOME}"], "timeout": 60}
+
+
+def test_a_plain_command_finds_its_own_pod_at_smoke_url(tmp_path):
+    address = {"name": "SMOKE_URL", "value": "http://127.0.0.1:8080"}
+    adopted = service(tmp_path / "own", [deployment()], ours={"smoke": {"command": ["check"]}})
+    for item in (shop(tmp_path / "plain", "{command: [pytest]}"), adopted):
+        assert address in pod(render(item))["containers"][0]["env"]
+    assert address not in pod(render(shop(tmp_path / "apart", "{command: [a], image: .}")))["containers"][0]["env"]
 
 
 @pytest.mark.parametrize("smoke", ["{command: [check], image: .}", '{command: [check, "$(SMOKE_URL)"]}'])
