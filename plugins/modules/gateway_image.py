@@ -38,6 +38,10 @@ options:
     description: Whether the cluster is the embedded one, which listens on loopback only.
     type: bool
     default: false
+  running:
+    description: The role's last result. If no current Traefik is available, its C(image) is returned instead of an error.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""

@@ -48,6 +48,7 @@ ingress_drain_seconds: 15
 ingress_hsts_seconds: "{{ 31536000 if __ingress_may_send_hsts else 0 }}"
 ingress_program: "{{ ansible_playbook_python | dirname }}/traefik"
 ingress_image: ""
+ingress_running: {}
 ingress_embedded: false
 ingress_image_generation: "1"
 ingress_timeout: 180

@@ -16,7 +16,7 @@ argument_specs:
         Returns C(ingress_result) with C(provider), C(gateway) (C(name) and C(namespace)), C(namespace), C(pod_labels), C(cidrs) (source networks of
         traffic that does not come from pods), C(http_port), C(https_port), C(hostnames), C(kept) (host names that stay only for a revision),
         C(issuer), C(ca_file) (the CA for clients to trust), C(login) (the login that guards services, with the image of its proxy), C(certificate)
-        (dates, serial and names), C(image), C(address), C(gateway_api_version), and C(certificates) (those that C(certificates.yml) checks).
+        (dates, serial and names), C(image), C(outdated), C(address), C(gateway_api_version), and C(certificates) (those that C(certificates.yml) checks).
       - >-
         For V(local), the result also has C(internal_address) (host and port for HTTPS inside the cluster), C(routes), C(read_timeout), C(mesh) and
         C(metrics).
@@ -512,6 +512,12 @@ argument_specs:
         description: >-
           Your own image of Traefik 3.7.13 or later, by digest, which the nodes pull. If empty, the role copies upstream's image into the registry.
         default: ""
+      ingress_running: &running
+        type: dict
+        description: >-
+          The role's last result. If no current Traefik is available, the gateway then keeps that image, and the run goes on.
+          The playbooks set it for a renewal of certificates.
+        default: {}
       ingress_embedded: &embedded
         type: bool
         description: >-
@@ -536,5 +542,6 @@ argument_specs:
       ingress_state: *state
       ingress_program: *program
       ingress_image: *image
+      ingress_running: *running
       ingress_embedded: *embedded
       ingress_image_generation: *image_generation

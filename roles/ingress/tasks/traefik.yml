@@ -4,6 +4,7 @@
     image: "{{ ingress_image }}"
     program: "{{ '' if ingress_program == ansible_playbook_python | dirname ~ '/traefik' else ingress_program }}"
     embedded: "{{ ingress_embedded }}"
+    running: "{{ ingress_running }}"
     registry: "{{ __ingress_destination.host | default('') }}"
     ca_file: "{{ __ingress_destination.ca_file | default(omit) }}"
     auth_file: "{{ __ingress_destination.auth_file | default(omit) }}"

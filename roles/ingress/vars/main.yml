@@ -111,6 +111,7 @@ __ingress_results:
     ca_file: "{{ __ingress_ca_file }}"
     certificate: "{{ __ingress_certificate }}"
     image: "{{ __ingress_reference }}"
+    outdated: "{{ __ingress_old }}"
     gateway_api_version: "{{ __ingress_gateway_api_version }}"
     address: {}
     internal_address: "gateway.{{ ingress_namespace }}.svc:{{ __ingress_ports.https }}"

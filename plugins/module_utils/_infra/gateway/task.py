@@ -201,4 +201,9 @@ def gateway_image(params: dict[str, Any], check_mode: bool, progress: Progress) 
         check_mode=check_mode,
         progress=progress,
     )
-    return traefik.choose(request)
+    running = params["running"] or {}
+    if not running.get("image"):
+        return traefik.choose(request)
+    # A result without this key is from a release whose configuration was that for an outdated Traefik.
+    kept = traefik.Result(reference=running["image"], outdated=running.get("outdated", True))
+    return traefik.choose_or_keep(request, kept)

@@ -16,7 +16,15 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command, platforms
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, InvalidInput, NotFound, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import (
+    CommandFailed,
+    Denied,
+    InvalidInput,
+    LeaseLost,
+    NotFound,
+    SlipwayError,
+    Unreachable,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import pins
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads.task import pinned_program
@@ -74,6 +82,17 @@ def choose(request: Request) -> Result:
     except (Denied, NotFound, Unreachable) as error:
         return _without_upstream(request, error)
     return _imported(request, source, access)
+
+
+def choose_or_keep(request: Request, running: Result) -> Result:
+    """Choose for a renewal, which must go on: an expired certificate does more harm than the Traefik that runs."""
+    try:
+        return choose(request)
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        request.progress(f"the gateway keeps its image, and the next provisioning will stop: {error.message}")
+        return running
 
 
 def is_outdated(version: str) -> bool:

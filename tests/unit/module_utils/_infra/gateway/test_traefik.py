@@ -115,3 +115,10 @@ def test_an_own_traefik_must_be_current(request_, tmp_path, version, is_safe):
 def test_a_mistake_names_its_variable(request_, own, said):
     with pytest.raises(InvalidInput, match=f"ingress_{next(iter(own))}.*{said}"):
         traefik.choose(replace(request_, **own))
+
+
+def test_a_renewal_keeps_the_running_image_only_while_it_gets_no_current_one(request_, mirror, downloads):
+    running = traefik.Result(reference=f"registry.example/slipway/gateway@{DIGEST}", outdated=True)
+    assert traefik.choose_or_keep(request_, running) == running
+    publish(mirror)
+    assert traefik.choose_or_keep(request_, running).changed
