@@ -58,10 +58,10 @@ def padded(version: Version, numbers: int = _USUAL_NUMBERS) -> Version:
     return replace(version, core=version.core + (0,) * (numbers - len(version.core)))
 
 
-def sort_key(version: Version) -> tuple[Key, int]:
+def sort_key(version: Version) -> tuple[Key, tuple[int, ...]]:
     """Return a sort key that puts _9 before _11. Builds without a number of their own, such as _arm64, are equal."""
-    last = version.build[-1] if version.build else ""
-    return padded(version).key, int(last) if last.isdecimal() else 0
+    numbers = tuple(int(field) for field in version.build if field.isdecimal())
+    return padded(version).key, numbers
 
 
 def parse(text: str) -> tuple[Bound, ...]:

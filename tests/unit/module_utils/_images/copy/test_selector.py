@@ -198,7 +198,8 @@ def test_the_number_of_a_build_counts_but_not_its_platform():
     chance = random.Random(7)
     for _ in range(50):
         word = chance.choice(["", "build.", "b-"])
-        tags = [f"17.0.9_{word}{number}" for number in sorted(chance.sample(range(1, 30), 4))]
+        variant = chance.choice(["", "-jre", "-jre-alpine-3.21"])
+        tags = [f"17.0.9_{word}{number}{variant}" for number in sorted(chance.sample(range(1, 30), 4))]
         assert Selector.read({"newest": 2}).choose(["17.0.8_99", *tags]) == tags[-2:]
     platforms = ["1.2.3_amd64", "1.2.3_armv6", "1.2.3_armv7"]
     assert Selector.read({"newest": 1}).choose(["1.2.2_amd64", *platforms]) == platforms
