@@ -41,6 +41,7 @@ _REPOSITORY = "slipway/gateway"
 _PATIENCE = 5.0
 """Seconds for which a machine that may fall back waits for upstream's registry."""
 _VERSION = re.compile(r"v?([0-9]+\.[0-9]+\.[0-9]+)")
+_TAG = re.compile(r"v?([0-9]+\.[0-9]+(?:\.[0-9]+)?)")
 
 
 @dataclass(frozen=True)
@@ -96,7 +97,9 @@ def choose_or_keep(request: Request, running: Result) -> Result:
 
 
 def is_outdated(version: str) -> bool:
-    return _numbers(version) < _numbers(OLDEST_SAFE)
+    """A version of two numbers is outdated if all its releases are."""
+    numbers = _numbers(version)
+    return numbers < _numbers(OLDEST_SAFE)[: len(numbers)]
 
 
 def _numbers(version: str) -> list[int]:
@@ -108,7 +111,7 @@ def _check_own_image(image: str) -> None:
     name, _, digest = image.partition("@")
     if not re.fullmatch("sha256:[0-9a-f]{64}", digest):
         raise InvalidInput(f"ingress_image: name the image by its digest, such as {pins.TRAEFIK_IMAGE}@sha256:<64 digits>")
-    tagged = _VERSION.match(str(Reference.familiar(name).tag))
+    tagged = _TAG.match(str(Reference.familiar(name).tag))
     if tagged and is_outdated(tagged[1]):
         cause = f"ingress_image names Traefik {tagged[1]}, which lacks security fixes"
         raise InvalidInput(f"{cause}: remove it to get upstream's image, or name {OLDEST_SAFE} or later")

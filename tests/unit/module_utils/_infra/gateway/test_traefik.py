@@ -122,3 +122,9 @@ def test_a_renewal_keeps_the_running_image_only_while_it_gets_no_current_one(req
     assert traefik.choose_or_keep(request_, running) == running
     publish(mirror)
     assert traefik.choose_or_keep(request_, running).changed
+
+
+def test_a_tag_of_two_numbers_is_refused_if_none_of_its_releases_is_current(request_):
+    with pytest.raises(InvalidInput, match=r"Traefik 2\.11, which lacks security fixes"):
+        traefik.choose(replace(request_, image=f"traefik:v2.11@{DIGEST}"))
+    assert traefik.choose(replace(request_, image=f"traefik:v3.7@{DIGEST}")).reference
