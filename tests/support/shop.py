@@ -150,7 +150,7 @@ class Shop:
     def from_helper(self, _cluster, source, host, port):
         return self._tunnel(source.pod, port, "loopback" if host == "127.0.0.1" else "pod")
 
-    def execute(self, target, argv, timeout, stdin=b""):
+    def execute(self, target, argv, timeout, stdin=b"", heard=None):
         if not self.has_tools:
             raise Denied("pods/exec is forbidden")
         program = self.running[target.pod]

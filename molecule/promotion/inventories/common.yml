@@ -40,6 +40,8 @@ promotion_builder:
   name: ci
   key_file: "{{ promotion_rehearsal }}/keys/ci.key"
 promotion_policy: "{{ promotion_rehearsal }}/{{ inventory_dir | basename }}-policy.yml"
+# Dev has no policy, and prod gets its own during the test.
+slipway_waivers: {doubtful_setting: [promotion_policy]}
 
 promotion_rehearsal: "{{ slipway_project_dir }}/.slipway/molecule/promotion"
 ansible_python_interpreter: "{{ ansible_playbook_python }}"

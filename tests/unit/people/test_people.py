@@ -135,7 +135,8 @@ class Environment(Prod):
         for name in ("prod", "dev"):
             (root / "inventories" / name).mkdir(parents=True)
             (root / "inventories" / name / "hosts.yml").write_text(json.dumps(inventory))
-            inventory["all"]["vars"] |= {"slipway_environment": "dev", "promotion_policy": str(root / "none.yml")}
+            inventory["all"]["vars"].pop("promotion_policy", None)
+            inventory["all"]["vars"] |= {"slipway_environment": "dev"}
             inventory["all"]["vars"] |= {"slipway_state_dir": str(root / "state-of-dev")}
         git = "git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm first"
         subprocess.run(git, shell=True, cwd=root, check=True)

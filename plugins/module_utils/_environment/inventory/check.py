@@ -84,7 +84,8 @@ def check(
     ``misread``: the same, for versions that YAML has read as numbers. They give way to the probable mistake.
     """
     run = _Check(inventory, catalogue, sources)
-    found = sorted(set(run.problems()), key=lambda problem: (problem.location, problem.subject, problem.cause))
+    problems = {*run.problems(), *map(run.located, _lost_policy(inventory))}
+    found = sorted(problems, key=lambda problem: (problem.location, problem.subject, problem.cause))
     # Another check reads a variable with a wrong form as something else, and so reports only consequences.
     malformed = {problem.variable for problem in found if problem.stops}
     found = [each for problem in found for each in _settled(problem, inventory)]
@@ -106,6 +107,14 @@ def _settled(problem: Problem, inventory: Inventory) -> list[Problem]:
     if OWN in problem.remedy:  # that list is the better way to accept it
         return [replace(problem, severity=Severity.ERROR)]
     return waivers.problems(DOUBTFUL_SETTING, subject, replace(problem, separator="; "))
+
+
+def _lost_policy(inventory: Inventory) -> Iterator[Problem]:
+    """An environment without a policy has no gates, so a typo in the path would open it."""
+    path = inventory.value("promotion_policy") if "promotion_policy" in inventory.variables else None
+    if path and isinstance(path, str) and not Path(in_full(path)).exists():
+        cause = "promotion_policy names a file that does not exist, so no gate would stop a release"
+        yield Problem("promotion_policy", cause, "correct the path, or remove the variable", Severity.CONDITIONAL)
 
 
 def _unheard(inventory: Inventory) -> Iterator[Problem]:

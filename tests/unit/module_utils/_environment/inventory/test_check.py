@@ -268,6 +268,11 @@ def test_a_policy_without_a_receiver_warns_but_stops_no_strict_run(tmp_path: Pat
     assert (list(found.mistakes), [said in line for line in found.warnings]) == ([], [True] if said else [])
 
 
+def test_a_named_policy_must_exist(tmp_path: Path) -> None:
+    [line] = of_text(tmp_path, f"promotion_policy: {tmp_path}/polcy.yml\n{CONTEXT}").mistakes
+    assert "promotion_policy names a file that does not exist" in line
+
+
 @pytest.mark.parametrize("word", ["off", "no", "1.10"])
 def test_a_word_that_is_no_choice_gets_no_advice_to_quote_it(tmp_path: Path, word: str) -> None:
     found = of_text(tmp_path, f"slipway_mesh: {word}\n{CONTEXT}")
