@@ -30,7 +30,7 @@
     ingress_hostnames: "{{ slipway.hosts }}"
     ingress_addresses: "{{ slipway.gateway.addresses }}"
     ingress_embedded: "{{ cluster_provider == 'kind' or __slipway_embedded | default(false) | bool }}"
-    ingress_running: "{{ ingress_result | default({}) if slipway_stage == 'certificates' else {} }}"
+    ingress_running: "{{ ingress_result | default({}) if slipway_stage | default('') == 'certificates' else {} }}"
     ingress_routes: "{{ slipway.route_limits }}"
     ingress_records: "{{ __slipway_records | default('add') }}"
     ingress_dns_context: "{{ slipway.dns.context }}"

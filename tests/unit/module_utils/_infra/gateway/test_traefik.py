@@ -11,6 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.download
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import traefik
 from support import images
+from support.environments import Environment
 from support.registry import serve
 
 TAG = pins.TRAEFIK_IMAGE.rpartition(":")[2]
@@ -128,3 +129,10 @@ def test_a_tag_of_two_numbers_is_refused_if_none_of_its_releases_is_current(requ
     with pytest.raises(InvalidInput, match=r"Traefik 2\.11, which lacks security fixes"):
         traefik.choose(replace(request_, image=f"traefik:v2.11@{DIGEST}"))
     assert traefik.choose(replace(request_, image=f"traefik:v3.7@{DIGEST}")).reference
+
+
+@pytest.mark.parametrize(("stage", "may_keep"), [("certificates", True), ("provision", False)])
+def test_only_a_renewal_may_keep_the_running_image(stage, may_keep):
+    last = {"image": f"registry.example/slipway/gateway@{DIGEST}"}
+    inputs = Environment("local", slipway_stage=stage, ingress_result=last).inputs("ingress")
+    assert inputs["ingress_running"] == (last if may_keep else {})
