@@ -40,7 +40,8 @@ def check(port: int, password: str) -> None:
     expect("and read", service("GET", "greeting"), "hello")
     expect("it cannot configure", service("CONFIG", "GET", "*"), "-NOPERM")
     expect("nor stop the server", service("SHUTDOWN"), "-NOPERM")
-    expect("nor list all keys", service("KEYS", "*"), "-NOPERM")
+    expect("but may search its keys", service("KEYS", "absent*"), "*0")
+    expect("and empty its server", service("FLUSHALL"), "+OK")
     expect("the probe needs no password", probe("AUTH", "probe", "any"), "+OK")
     expect("and sees no data", probe("GET", "greeting"), "-NOPERM")
     for number in range(400):  # 400 times 100 kB exceeds the memory of 16 MiB

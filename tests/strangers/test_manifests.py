@@ -35,6 +35,8 @@ ROUTES = {
     "www": {"type": "route", "params": {"host": f"www.{HOST}", "redirect": {"host": HOST, "status": 301}}},
 }
 NOTE = "/data/note"
+DEPOT = {"name": "depot", "source": "services/depot"}
+STORED_NOTE = "http://depot-store-0.depot-store:9000/note"
 
 
 def commit(message):
@@ -167,6 +169,65 @@ def test_a_claim_of_the_files_is_restored():
     python_in_pod("plain", f"open('{NOTE}', 'w').write('lost')")
     types("./slipway local restore plain --to with-note --confirm local")
     assert python_in_pod("plain", f"print(open('{NOTE}').read())").split() == ["kept"]
+
+
+def in_store(program):
+    return types(f'./slipway local kubectl exec depot-store-0 -- python3 -c "{program}" 2>/dev/null')
+
+
+def reading(address):
+    return f"import urllib.request as r; print(r.urlopen('{address}', timeout=5).read().decode())"
+
+
+def store_pod():
+    return objects("local", "pods")["depot-store-0"]["metadata"]["uid"]
+
+
+def test_a_stateful_set_of_another_image_serves_only_its_service():
+    """Under the registry's name, the image of board is another one than that of the chart."""
+    (program,) = objects("local", "deployments")["board"]["spec"]["template"]["spec"]["containers"]
+    folder = add_service("depot", "score.yaml")
+    score = yaml.safe_load((folder / "score.yaml").read_text())
+    score["metadata"]["slipway"]["manifests"]["main"] = "depot-web"
+    score["containers"]["web"]["variables"]["TOKEN"] = "${resources.token.value}"
+    score["resources"]["token"] = {"type": "secret"}
+    configure(folder / "score.yaml", **score)
+    configure(folder / "chart/values.yaml", storeImage=program["image"])
+    listed = [each for each in yaml.safe_load(project.inventory.read_text())["slipway_services"] if each != DEPOT]
+    configure(project.inventory, slipway_services=[*listed, DEPOT])
+    assert "local is available at" in types("./slipway local deploy"), "its migration calls the store"
+
+    in_store(f"import os; open('{NOTE}', 'w').write(os.environ['TOKEN'])")
+    token = python_in_pod("depot", "import os; print(os.environ['TOKEN'])").strip()
+    assert python_in_pod("depot", reading(STORED_NOTE)).strip() == token
+    assert "Hello" in in_store(reading("http://depot-web/"))
+    stranger = project.tries(f'./slipway local kubectl exec deployment/board -- python3 -c "{reading(STORED_NOTE)}"')
+    assert "URLError" in stranger.stdout
+    assert "They are healthy." in types("./slipway local status --strict")
+    assert "starting store" in types("./slipway local logs depot --process store")
+    assert "Done; nothing was changed." in types("./slipway local deploy")
+
+
+def test_a_stateful_set_stays_through_a_release_and_is_rolled_back():
+    values, before = project.folder / "services/depot/chart/values.yaml", store_pod()
+    configure(values, greeting="Good day")
+    types("./slipway local deploy")
+    wait_for_greeting("local", "Good day", "depot")
+    assert store_pod() == before
+
+    configure(values, storePath="/missing")
+    said = types("./slipway local deploy", ends=2)
+    configure(values, storePath="/")
+    assert "was restored and is ready" in " ".join(said.split()), said
+    assert python_in_pod("depot", reading(STORED_NOTE)).strip()
+
+
+def test_the_claim_of_a_stateful_set_is_restored():
+    in_store(f"open('{NOTE}', 'w').write('kept')")
+    types("./slipway local backup depot --point with-note")
+    in_store(f"open('{NOTE}', 'w').write('lost')")
+    types("./slipway local restore depot --to with-note --confirm local")
+    until(lambda: python_in_pod("depot", reading(STORED_NOTE)).split() == ["kept"], 60, despite=(AssertionError,))
 
 
 def test_gitops_gets_the_objects_that_run():

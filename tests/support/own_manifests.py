@@ -36,6 +36,20 @@ def deployment(name: str = "shop", container: Any = None, pod: Any = None, **spe
     )
 
 
+def claim(name: str, size: str = "2Gi") -> dict[str, Any]:
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": size}}}
+    return thing("PersistentVolumeClaim", name, spec=spec)
+
+
+def database(container: Any = None, **spec: Any) -> list[dict[str, Any]]:
+    """Return a StatefulSet of another image, and its headless Service."""
+    mounts = [{"name": "data", "mountPath": "/data"}]
+    container = {"name": "mongo", "image": "mongo:8", "volumeMounts": mounts, **(container or {})}
+    stateful = deployment("db", container, **{"serviceName": "db", "volumeClaimTemplates": [claim("data")], **spec})
+    address = {"clusterIP": "None", "selector": {"app": "db"}, "ports": [{"port": 27017}]}
+    return [stateful | {"kind": "StatefulSet"}, thing("Service", "db", spec=address)]
+
+
 def put(folder: Path, files: dict[str, Any]) -> None:
     for name, content in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)

@@ -43,9 +43,10 @@ def build(files, path, patches=()):
 
 
 def _matches(target, manifest):
-    if "kind" in target:
-        return re.fullmatch(target["kind"], manifest["kind"])
-    return target["labelSelector"] in manifest["metadata"].get("labels", {})
+    own = manifest["metadata"].get("labels", {})
+    key, operator, value = re.fullmatch("([^!=]*)(!?=?)(.*)", target.get("labelSelector", "")).groups()
+    is_selected = {"": not key or key in own, "=": own.get(key) == value, "!=": own.get(key) != value}[operator]
+    return is_selected and re.fullmatch(target.get("kind", ".*"), manifest["kind"])
 
 
 def kustomizations(files, environment):

@@ -37,9 +37,9 @@ __redis_binding:
   values: {username: default}
   compose: {uri: "redis://${username}:${password|urlencode}@${host}:${port}/0"}
 # The server knows only a hash of the password. The probe and the exporter need no password, because their user can read the server's statistics only. A
-# service may use all except administrative commands. Workers of RQ find their own address with CLIENT LIST.
+# service has its own server, and may use all except administrative commands. Workers of RQ find their own address with CLIENT LIST.
 __redis_users: |
-  user default on #${password|sha256} ~* &* +@all -@admin -@dangerous +info +flushdb +client|list
+  user default on #${password|sha256} ~* &* +@all -@admin -@dangerous +info +flushdb +flushall +swapdb +keys +sort +sort_ro +role +lastsave +client|list
   user probe on nopass resetkeys resetchannels -@all +ping +info
 __redis_conf: "{{ lookup('slipway.platform.template', 'redis.conf.j2') }}"
 __redis_pod: "{{ lookup('slipway.platform.template', 'pod.yml.j2') | from_yaml }}"

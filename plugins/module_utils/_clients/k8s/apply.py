@@ -14,12 +14,22 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, disruption, migrations, neighbours, node_ports, parts, ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import (
+    autoscalers,
+    disruption,
+    labels,
+    migrations,
+    neighbours,
+    node_ports,
+    parts,
+    ready,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Applied, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
     AUTOSCALER,
     BUILT_IN,
+    COMPANIONS,
     DATA_KINDS,
     DEFINITION,
     FOUNDATIONS,
@@ -139,6 +149,8 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
         part = [item for item in planned.items if _wave(item) == number]
         if number == JOBS:
             _note_starts(client, planned, request, part)
+        if number == COMPANIONS and part:
+            _confirm(request)
         if number == WORKLOADS and not request.check:
             _confirm(request)
             _pass_replicas(client, planned, request)
@@ -151,6 +163,8 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
             client.forget_kinds()
         if number == FOUNDATIONS or (number == JOBS and request.wait):
             until_ready(client, _targets(part, done, awaited), group_of(request).selector, say)
+        if number == COMPANIONS and request.wait and (servers := list(filter(_holds_data, part))):
+            until_ready(client, _targets(servers, done, awaited), group_of(request).selector, say)
         if number == JOBS:
             _note_ends(client, request, _targets(part, done, awaited))
             _tell_ends(planned, request, part)
@@ -179,7 +193,14 @@ def _tell_ends(planned: Plan, request: Request, jobs: list[Item]) -> None:
 
 
 def _wave(item: Item) -> int:
+    if parts.is_companion(item.manifest) and item.key.kind in ("Deployment", "StatefulSet"):
+        return COMPANIONS
     return wave(item.kind) if item.kind else WORKLOADS
+
+
+def _holds_data(item: Item) -> bool:
+    """Other companions may be proxies, which become ready only after the service."""
+    return labels.of(item.manifest).get(labels.COMPANION) == labels.WITH_DATA
 
 
 def _open(client: Client, group: ApplySet, planned: Plan, request: Request) -> None:
@@ -327,6 +348,10 @@ def _replaceable(item: Item, causes: Sequence[str]) -> bool:
         # Its parameters can't change, but the tags among them do. Its volumes outlive the class.
         has_tags = any("tagSpecification_1" in (version.get("parameters") or {}) for version in versions)
         return has_tags and (is_immutable or any("forbidden" in cause for cause in causes))
+    if item.key.kind == "StatefulSet" and parts.process_of(item.live):  # its claims outlive it
+        return is_immutable or any("updates to statefulset spec" in cause for cause in causes)
+    if item.key.kind == "Service" and labels.of(item.live).get(labels.COMPONENT) == labels.INSIDE:
+        return any("may not change once set" in cause for cause in causes)  # it becomes headless
     # The service shop-worker may have become the process worker of shop.
     return is_immutable and (item.key.kind == "Job" or any(map(parts.process_of, versions)))
 

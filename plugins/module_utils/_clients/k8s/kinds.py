@@ -141,8 +141,10 @@ FLUX_TREE = "slipway.platform/tree"
 FLUX_OWNER = "kustomize.toolkit.fluxcd.io/name"
 """The label of everything that Flux has applied."""
 
-FOUNDATIONS, CONFIGURATION, JOBS, WORKLOADS = range(4)
-"""The waves: objects that others need to exist; configuration that pods read at their start; Jobs that must end before pods start; workloads."""
+FOUNDATIONS, CONFIGURATION, COMPANIONS, JOBS, WORKLOADS = range(5)
+"""The waves: objects that others need to exist; configuration that pods read at their start; servers that a
+service brings along; Jobs that must end before pods start; workloads.
+"""
 
 _FOUNDATION_KINDS = {"CustomResourceDefinition", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass"}
 _WORKLOAD_KINDS = {

@@ -22,7 +22,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 if TYPE_CHECKING:  # the daily commands start without the client
     from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 
-_GROUPS = {"deployments": "apis/apps/v1", "cronjobs": "apis/batch/v1", "networkpolicies": "apis/networking.k8s.io/v1"}
+_GROUPS = {
+    "deployments": "apis/apps/v1",
+    "statefulsets": "apis/apps/v1",
+    "cronjobs": "apis/batch/v1",
+    "networkpolicies": "apis/networking.k8s.io/v1",
+}
+_KINDS = {"deployments": "Deployment", "statefulsets": "StatefulSet", "cronjobs": "CronJob"}
 _DEADLINE = "--request-timeout=30s"
 
 
@@ -67,7 +73,8 @@ class Kubectl:
         def named(name: str) -> Object | None:
             return next(iter(self.items("deployments", f"{labels.NAME}={name}")), None)
 
-        listed = (each for plural in plurals for each in self.items(plural, labels.selector(service)))
+        own = labels.selector(service)
+        listed = ({"kind": _KINDS[plural], **each} for plural in plurals for each in self.items(plural, own))
         found = {
             labels.process(labels.of(each)): each
             for each in primaries.serving(listed, named)

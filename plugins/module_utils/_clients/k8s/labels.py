@@ -21,12 +21,19 @@ WITH_BUSYBOX = f"{NAME} in (postgres,postgres-client)"
 """The selector of the pods whose image has BusyBox. Every environment has one."""
 NAMESPACE_NAME = "kubernetes.io/metadata.name"
 SERVICE_NAME = "kubernetes.io/service-name"
+POD_NAME = "statefulset.kubernetes.io/pod-name"
 HOSTNAME = "kubernetes.io/hostname"
 ZONE = "topology.kubernetes.io/zone"
 ENFORCE = "pod-security.kubernetes.io/enforce"
 ENVIRONMENT = "slipway.platform/environment"
 PROCESS = "slipway.platform/process"
 """The label of the objects and pods of a further process or a scheduled job, with its name."""
+COMPANION = "slipway.platform/companion"
+"""The label of the objects and pods of a process that runs another image than its service, such as a database."""
+WITH_DATA = "with-data"
+"""Its value for one with a claim, and for that claim. It must be ready before the migration starts."""
+INSIDE = "inside"
+"""The component of the Services and the policy by which the pods of a service reach each other."""
 ASLEEP = "slipway.platform/asleep"
 """The label of the Deployment that marks a sleeping environment."""
 SYNCED = "slipway.platform/synced"
@@ -65,6 +72,6 @@ def process(labels: Mapping[str, str]) -> str:
 
 
 def template(workload: Object) -> Object:
-    """Return the template of the pods of a Deployment or a CronJob."""
+    """Return the template of the pods of a Deployment, a StatefulSet or a CronJob."""
     found: Object = workload["spec"].get("jobTemplate", workload)["spec"]["template"]
     return found

@@ -32,7 +32,7 @@ _KUBELET = ("169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128")
 
 def template(manifest: Object) -> Object | None:
     """Return the pod template of a workload that belongs in the mesh. A migration does not: it calls no service, and must not have its service's identity."""
-    return pod_of(manifest) if manifest["kind"] in ("Deployment", "CronJob") else None
+    return pod_of(manifest) if manifest["kind"] in ("Deployment", "StatefulSet", "CronJob") else None
 
 
 def labelled(pod: Mapping[str, Any]) -> bool:

@@ -42,9 +42,27 @@ def process_of(manifest: Mapping[str, Any]) -> str:
     return str(labels.of(manifest).get(labels.PROCESS, ""))
 
 
+def is_companion(manifest: Mapping[str, Any]) -> bool:
+    return labels.COMPANION in labels.of(manifest)
+
+
 def deployments(manifests: Iterable[Object]) -> dict[str, Object]:
-    """Return the Deployment of each service by name. Those of its further processes have the same image, and are no services."""
+    """Return the Deployment of each service by name. Those of its further processes are no services."""
     return {m["metadata"]["name"]: m for m in manifests if m["kind"] == "Deployment" and not process_of(m)}
+
+
+def images_by_container(deployment: Object, manifests: Iterable[Object]) -> dict[str, str]:
+    """Return the images of a service's main pods, and as ``process/container`` those that differ in a process."""
+    main, program = _images(deployment), labels.template(deployment)["spec"]["containers"][0].get("image")
+    lasting = [each for each in manifests if each["kind"] in ("Deployment", "StatefulSet") and process_of(each)]
+    own = [each for each in lasting if service_of(each) == service_of(deployment)]
+    further = [(process_of(each), *pair) for each in own for pair in _images(each).items()]
+    return main | {f"{process}/{name}": image for process, name, image in further if image != main.get(name, program)}
+
+
+def _images(workload: Object) -> dict[str, str]:
+    spec = labels.template(workload)["spec"]
+    return {each["name"]: each.get("image", "") for each in (*(spec.get("initContainers") or ()), *spec["containers"])}
 
 
 def smoke_images(manifest: Object) -> list[str]:

@@ -27,6 +27,7 @@ WITH_PODS = (
     kinds.CLAIM,
     kinds.CRON_JOB,
     kinds.DEPLOYMENT,
+    kinds.STATEFUL_SET,
     kinds.HTTP_ROUTE,
     BY_NAME["PodDisruptionBudget"],
     CANARY,

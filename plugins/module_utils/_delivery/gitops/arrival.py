@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import images_by_container
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux, stamps
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.clone import Clone
@@ -103,10 +104,14 @@ class SyncState:
         found: dict[str, dict[str, Any]] = {}
         for service in (each for each in services if not self._is_behind(each)):
             if self.clone and (deployment := self._committed(service)) and (last := self.clone.last(service)):
-                template = deployment["spec"]["template"]["spec"]
                 found[service] = {"version": _version(deployment), "image": _image(deployment), "since": last.time.isoformat(), "author": last.author}
-                found[service] |= {"template": {key: [_named(each) for each in template.get(key) or ()] for key in ("initContainers", "containers")}}
+                found[service] |= {"template": {"containers": self._containers(self.clone, deployment)}}
         return found
+
+    def _containers(self, clone: Clone, deployment: Object) -> list[dict[str, str]]:
+        paths = [f"{deployment['metadata']['name']}/{kind}.yaml" for kind in ("deployment", "statefulset")]
+        workloads = [each for path in paths for each in objects.load(clone.text(path), str(self.folder / path))]
+        return [{"name": name, "image": image} for name, image in images_by_container(deployment, workloads).items()]
 
     def _arrival(self, service: str) -> Arrival:
         committed, live = self._committed(service), self.live.services.get(service)
@@ -265,7 +270,3 @@ def _version(deployment: Object) -> str:
 
 def _short(image: str) -> str:
     return f"sha256:{image.partition('@sha256:')[2][:12]}" if "@sha256:" in image else image
-
-
-def _named(container: Object) -> dict[str, str]:
-    return {"name": container["name"], "image": container["image"]}

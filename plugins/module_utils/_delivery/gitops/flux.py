@@ -18,6 +18,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import FLUX_TREE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPANION, WITH_DATA
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import FIRST, KEPT_BY_FLUX, THEN, Puller
 
@@ -26,6 +27,9 @@ FILE, ENTRY, PARTS, CHARTS = "flux.yaml", "_flux", "_parts", "_charts"
 """The folders begin with _, which the name of no service does."""
 _LEFT_OUT = "$patch: delete\napiVersion: v1\nkind: any\nmetadata:\n  name: any\n"
 _LABEL_LENGTH = 63
+# A database that a service brings along must start with the migration, which may need it.
+_LATER = [{"kind": "|".join(THEN), "labelSelector": f"{COMPANION}!={WITH_DATA}"}]
+_EARLIER = [{"kind": "|".join(FIRST)}, {"kind": "|".join(THEN), "labelSelector": f"{COMPANION}={WITH_DATA}"}]
 
 
 def name(puller: Puller, suffix: str = "") -> str:
@@ -53,8 +57,8 @@ def files(puller: Puller, services: Sequence[str], charts: bool, after_charts: C
     parts += [_kustomization(puller, "-charts", CHARTS, wait=True)] if charts else []
     for service in services:
         before = _after(puller, "-namespace", *(["-charts"] if service in after_charts else []))
-        parts.append(_of_service(puller, service, ".first", before, THEN))
-        parts.append(_of_service(puller, service, "", _after(puller, f".{service}.first"), FIRST))
+        parts.append(_of_service(puller, service, ".first", before, _LATER))
+        parts.append(_of_service(puller, service, "", _after(puller, f".{service}.first"), _EARLIER))
     return arrange.folder(ENTRY, {"parts.yaml": [listing]}) | arrange.folder(PARTS, {"parts.yaml": parts})
 
 
@@ -75,9 +79,9 @@ def _repository(puller: Puller) -> Object:
     return {"apiVersion": SOURCES, "kind": "GitRepository", "metadata": metadata(puller, name(puller)), "spec": spec}
 
 
-def _of_service(puller: Puller, service: str, step: str, after: list[dict[str, str]], others: Sequence[str]) -> Object:
+def _of_service(puller: Puller, service: str, step: str, after: list[dict[str, str]], others: list[Any]) -> Object:
     limited = {"path": f"./{puller.folder}/{service}", "serviceAccountName": puller.account_name}
-    patches = _without("|".join(others))
+    patches = [{"target": dict(target), "patch": _LEFT_OUT} for target in others]
     return _kustomization(puller, f".{service}{step}", "", dependsOn=after, wait=True, patches=patches, **limited)
 
 

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, fields
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_option_on
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
@@ -79,7 +79,7 @@ class Puller:
     def annotate(self, manifests: Sequence[Object]) -> list[Object]:
         """Return the manifests with the annotations that the controller needs."""
         needed = {"flux": _for_flux, "argocd": _for_argocd}.get(self.controller)
-        return [with_annotations(manifest, needed(manifest["kind"])) for manifest in manifests] if needed else list(manifests)
+        return [with_annotations(manifest, needed(manifest)) for manifest in manifests] if needed else list(manifests)
 
 
 def with_annotations(manifest: Object, annotations: Mapping[str, str]) -> Object:
@@ -87,10 +87,11 @@ def with_annotations(manifest: Object, annotations: Mapping[str, str]) -> Object
     return {**manifest, "metadata": {**metadata, "annotations": {**(metadata.get("annotations") or {}), **annotations}}} if annotations else manifest
 
 
-def _for_flux(kind: str) -> dict[str, str]:
-    return KEPT_BY_FLUX if kind in _KEPT_KINDS else {}
+def _for_flux(manifest: Object) -> dict[str, str]:
+    return KEPT_BY_FLUX if manifest["kind"] in _KEPT_KINDS else {}
 
 
-def _for_argocd(kind: str) -> dict[str, str]:
+def _for_argocd(manifest: Object) -> dict[str, str]:
+    kind, is_early = manifest["kind"], labels.of(manifest).get(labels.COMPANION) == labels.WITH_DATA
     kept = {"argocd.argoproj.io/sync-options": "Prune=false,Delete=false"} if kind in DATA_KINDS else {}
-    return kept | ({"argocd.argoproj.io/sync-wave": "1"} if kind in THEN else {})
+    return kept | ({"argocd.argoproj.io/sync-wave": "1"} if kind in THEN and not is_early else {})

@@ -1,22 +1,23 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warn of the addresses in a team's files that lead nowhere, since its Services are not applied."""
+"""Lead the addresses in a team's files to the Services that stay, and warn of those that lead nowhere."""
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared, kept_services
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection, main_candidates
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
 _NAMES_A_HOST = re.compile("host|addr|server|endpoint|service|broker", re.IGNORECASE)
+_ANY_NAME = "[a-z0-9-]+"
 _REPLACE = "replace the address under `variables` in score.yaml"
 
 
@@ -36,11 +37,28 @@ class _Settings:
         return set(re.findall(rf"(?<![\w.-]){re.escape(service)}\.([\w-]+)\.svc", self.text))
 
 
+def moved(value: Any, services: Sequence[Found], namespace: str) -> Any:
+    """Return a value whose texts call these Services in the environment's namespace, and not in that of the files."""
+    if isinstance(value, dict):
+        return {key: moved(each, services, namespace) for key, each in value.items()}
+    if isinstance(value, list):
+        return [moved(each, services, namespace) for each in value]
+    for service in services if isinstance(value, str) else ():
+        written = below(service.body, "metadata").get("namespace")
+        name, own = re.escape(service.name), re.escape(written or "default")
+        # Without a namespace in the files, the command that applied them has named it.
+        place = rf"{own}(?![\w.-])|{own if written else _ANY_NAME}(?=\.svc(?![\w-]))"
+        value = re.sub(rf"(?<![\w-]){name}\.(?:{place})", f"{service.name}.{namespace}", value)
+    return value
+
+
 def check(selection: Selection, setting: Setting, declared: Declared, namespace: str) -> Iterator[Finding]:
+    kept = kept_services(selection, setting)
     settings = _settings(selection, declared)
+    settings = replace(settings, text=moved(settings.text, kept, namespace))
+    served = {setting.service, *declared.called, *(each.name for each in kept)}
     for service in (each for each in (*selection.kept, *selection.others) if each.kind == "Service"):
-        is_served = service.name == setting.service or service.name in declared.called
-        if not is_served and settings.call(service.name):
+        if service.name not in served and settings.call(service.name):
             hint = _way_to(service, selection, setting)
             yield service.warning("the files call this name, but the release has no such Service", hint)
         if others := sorted(settings.namespaces_of(service.name) - {namespace}):
@@ -61,7 +79,7 @@ def _settings(selection: Selection, declared: Declared) -> _Settings:
 
 
 def _way_to(called: Found, selection: Selection, setting: Setting) -> str:
-    if any(pods.belongs(called, workload) for workload in selection.of_kind("Deployment")):
+    if any(pods.belongs(called, main) for main in main_candidates(selection.sound, [called], setting)):
         return f"{_REPLACE}: this service has the host {setting.service}"
     resource = f"{called.name}: {{type: service}}"
     with_this_name = f"if another service has this name, add here under `resources`: {resource}"

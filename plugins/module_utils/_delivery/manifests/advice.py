@@ -16,13 +16,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 
 _SECRETS = "list its variables under `metadata.slipway.secrets` in score.yaml, or take them from a resource"
-SERVER = "for a database or a cache, declare a resource such as {type: postgres} or {type: redis} in score.yaml"
 _CHART = "let an administrator install it with slipway_charts"
 _INSTEAD = {
     "Secret": _SECRETS,
     "ExternalSecret": _SECRETS,
     "SealedSecret": _SECRETS,
-    "StatefulSet": f"{SERVER}; for your own program, write a Deployment with a PersistentVolumeClaim",
     "NetworkPolicy": "name the calls in score.yaml, as resources of type `service` and in `metadata.slipway.egress`",
     "Namespace": "leave it to the inventory, which names the namespace",
     "PersistentVolume": "keep only the claim, whose volume the cluster creates",
@@ -40,7 +38,7 @@ _GUARD = "if that restricts access, guard the route in another way before you re
 
 @dataclass(frozen=True)
 class Traffic:
-    """``services``: the names of the Services that lead to this service's pods. ``rules``: those of all Ingresses.
+    """``services``: the names of the Services that lead to the main Deployment. ``rules``: those of all Ingresses.
 
     ``with_pods``: the names of the Services that lead to any workload of the files.
     ``own_services``: the objects of ``services``. ``routed``: the service's paths to which score.yaml has routes.
@@ -80,6 +78,14 @@ def about_omitted(found: Found, traffic: Traffic) -> Iterator[Finding]:
         message = f"is omitted, so no route has {'; '.join(loss.text for loss in losses)}"
         warning = found.warning(message, f"{_GUARD}; then remove it from the files")
         yield replace(warning, danger=DROPPED_GUARD.name, waivable=tuple(name for loss in losses for name in loss.names))
+
+
+def unrouted(found: Found, services: Collection[str]) -> Iterator[Finding]:
+    """Name the paths of an omitted Ingress that led to these Services of further workloads."""
+    rules = ingress_rules.rules(found) if found.kind in ingress_rules.KINDS else ()
+    for path, service in dict.fromkeys((rule.path, rule.service) for rule in rules if rule.service in services):
+        hint = "if users need it, make that workload a service of its own, with a route"
+        yield found.warning(f"sent {path} to the Service {service}, but routes lead only to the main Deployment", hint)
 
 
 def _of_omitted_route(found: Found, traffic: Traffic) -> list[Loss]:

@@ -5,19 +5,20 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, schedule, values
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection, main_candidates
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
 Port = tuple[int, int, str]
 """The number for clients, that of the container, and the protocol."""
 _RESERVED = {*labels.COMPONENTS, labels.NEXT, "primary"}
-_LONGEST = {"Deployment": 63, "CronJob": 52}
+_LONGEST = {"Deployment": 63, "StatefulSet": 63, "CronJob": 52}
+_LONGEST_SET = 52  # its controller adds a hash, and uses the result as a label
 
 
 @dataclass(frozen=True)
@@ -41,6 +42,7 @@ class Parts:
     """``workloads`` and ``budgets``: by the name of the process; "" is the main Deployment. ``claims``: by resource.
 
     ``tests``: the Helm tests that are to run. ``service_names``: those by which the files call the main Deployment.
+    ``services``: those that stay under their names, if the pods call each other.
     """
 
     setting: Setting
@@ -52,6 +54,8 @@ class Parts:
     budgets: Mapping[str, Found]
     tests: Sequence[Found] = ()
     service_names: Sequence[str] = ()
+    services: Sequence[Found] = ()
+    keys: secret_keys.Keys = field(default_factory=dict)
 
     @property
     def main(self) -> Found:
@@ -60,6 +64,17 @@ class Parts:
     @property
     def with_pods(self) -> list[Found]:
         return [*self.workloads.values(), *filter(None, [self.migration]), *self.tests]
+
+    def companion(self, workload: Found) -> str:
+        """Return the value of the label ``COMPANION``; "" for a workload with the service's image."""
+        if pods.program(workload, self.setting):
+            return ""
+        has_claims = pods.claim_names(pods.spec(workload)) or pods.claim_templates(workload)
+        return labels.WITH_DATA if has_claims and workload.kind in pods.LASTING else "plain"
+
+    def exclusive_claims(self, workload: Found) -> list[Found]:
+        """Return the claims of a workload that only one pod can use."""
+        return [each for each in self.claims.values() if pods.belongs(each, workload) and not is_shared(each)]
 
 
 def assign(selection: Selection, setting: Setting, declared: Declared) -> tuple[Parts | None, list[Finding]]:
@@ -86,24 +101,25 @@ def assign(selection: Selection, setting: Setting, declared: Declared) -> tuple[
         budgets=_budgets(selection, workloads),
         tests=selection.tests,
         service_names=_service_names(selection, main),
+        services=kept_services(selection, setting),
+        keys=selection.keys,
     )
     findings = [*_same_names(further, named.values()), *_same_names(claims, parts.claims.values())]
     findings += [*_workloads(parts, sound), *_jobs(jobs, declared), *_claims(parts, declared, sound)]
+    findings += [warning for each in selection.sound for warning in _storage(each)]
     findings += [fault for each in selection.of_kind("Service") for fault in _service(each, parts, declared)]
     return parts, [*findings, *_unplaced(selection, parts)]
 
 
 def _main(selection: Selection, setting: Setting) -> Found | Finding:
-    own = [each for each in selection.kept if each.kind == "Deployment"]
-    chosen = [each for each in own if setting.main in ("", each.name)]
-    if len(chosen) > 1:
-        services = [each for each in (*selection.kept, *selection.others) if each.kind == "Service"]
-        chosen = [each for each in chosen if any(pods.belongs(service, each) for service in services)]
+    found = (*selection.kept, *selection.others)
+    chosen = main_candidates(selection.kept, found, setting)
     if len(chosen) == 1:
         return chosen[0]
+    own = [each for each in selection.kept if each.kind == "Deployment" and pods.program(each, setting)]
     if not own:
-        found = (each for workload in selection.others for each in pods.containers(pods.spec(workload)))
-        images = sorted({pods.repository(str(each.get("image"))) for each in found} - {""})
+        containers = (each for workload in found for each in pods.containers(pods.spec(workload)))
+        images = sorted({pods.repository(str(each.get("image"))) for each in containers} - {""})
         hint = f"write the repository that the files name for it; they have: {', '.join(images) or 'none'}"
         return Finding("", "image", f"no Deployment runs {setting.image}", hint)
     names = ", ".join(each.name for each in own)
@@ -116,6 +132,18 @@ def _main(selection: Selection, setting: Setting) -> Found | Finding:
 def _service_names(selection: Selection, main: Found) -> list[str]:
     services = [each for each in (*selection.kept, *selection.others) if each.kind == "Service"]
     return [each.name for each in services if pods.belongs(each, main)]
+
+
+def kept_services(selection: Selection, setting: Setting) -> list[Found]:
+    """Slipway's Service suffices, unless there is one for another workload, or one that finds single pods."""
+    main, services = _main(selection, setting), selection.of_kind("Service")
+    further = [each for each in services if isinstance(main, Found) and not pods.belongs(each, main)]
+    return services if further or any(map(_finds_pods, services)) else []
+
+
+def _finds_pods(service: Found) -> bool:
+    spec = service.body["spec"]
+    return spec.get("clusterIP") == "None" or bool(spec.get("publishNotReadyAddresses"))
 
 
 def _short(name: str, main: Found, setting: Setting, reserved: Collection[str]) -> str:
@@ -133,7 +161,7 @@ def _same_names(found: Sequence[Found], placed: Collection[Found]) -> Iterator[F
 def _budgets(selection: Selection, workloads: Mapping[str, Found]) -> dict[str, Found]:
     found: dict[str, Found] = {}
     for budget in selection.of_kind("PodDisruptionBudget"):
-        names = [name for name, each in workloads.items() if pods.belongs(budget, each) and each.kind == "Deployment"]
+        names = [name for name, each in workloads.items() if pods.belongs(budget, each) and each.kind != "CronJob"]
         if names:
             found.setdefault(names[0], budget)
     return found
@@ -146,6 +174,8 @@ def _workloads(parts: Parts, sound: Collection[str]) -> Iterator[Finding]:
             yield each.refusal("", f"Slipway uses the name `{name}` for a process of its own", "rename it")
         elif name and (fault := values.label_name(f"{parts.setting.service}-{name}", _LONGEST[each.kind])):
             yield each.refusal("", f"its name in the release {fault.message}", "rename it")
+        elif each.kind == "StatefulSet" and (fault := values.label_name(each.name, _LONGEST_SET)):
+            yield each.refusal("", f"its name {fault.message}", "rename it")
         if not name and spec.get("replicas") == 0:
             yield each.refusal("spec.replicas", "a service can't be scaled to zero", "write 1 or more")
         for key, rule in schedule.RULES.items() if each.title in sound else ():
@@ -179,25 +209,50 @@ def _claims(parts: Parts, declared: Declared, sound: Collection[str]) -> Iterato
             yield claim.refusal("", f"would become the resource `{name}`, which is taken or invalid", "rename one")
         if is_shared(claim):
             continue
-        hint = "write accessModes: [ReadWriteMany], or use it only in the main Deployment, with one replica"
-        for user in (each for each in parts.with_pods if each.title in sound and pods.belongs(claim, each)):
-            fixed = user.body["spec"].get("replicas", 1)
-            most = parts.autoscaler.body["spec"]["maxReplicas"] if parts.autoscaler else fixed
-            if user is not parts.main or most > 1:
+        hint = "write accessModes: [ReadWriteMany], or use it in a single Deployment or StatefulSet, with one replica"
+        users = [each for each in parts.with_pods if each.title in sound and pods.belongs(claim, each)]
+        for user in users:
+            autoscaler = parts.autoscaler if user is parts.main else None
+            most = autoscaler.body["spec"]["maxReplicas"] if autoscaler else user.body["spec"].get("replicas", 1)
+            if user is not users[0] or user.kind not in pods.LASTING or most > 1:
                 yield user.refusal("", f"only one pod can use the claim {claim.name}", hint)
 
 
+def _storage(found: Found) -> Iterator[Finding]:
+    claims = [found.body] if found.kind == "PersistentVolumeClaim" else list(pods.claim_templates(found).values())
+    for name in filter(None, (claim["spec"].get("storageClassName") for claim in claims)):
+        yield found.warning(f"gets the environment's storage class, and not {name}", shapes.STORAGE)
+    if "Delete" in below(found.body, "spec", "persistentVolumeClaimRetentionPolicy").values():
+        yield found.warning("keeps its claims, since no release deletes data", "write Retain as their policy")
+
+
 def _service(found: Found, parts: Parts, declared: Declared) -> Iterator[Finding]:
-    """Slipway's own Service takes the place of the team's, so it must have all its ports."""
-    if not pods.belongs(found, parts.main):
+    is_of_main = pods.belongs(found, parts.main)
+    if not any(pods.belongs(found, each) for each in parts.workloads.values() if each.kind in pods.LASTING):
         if any(pods.belongs(found, each) for each in parts.with_pods):
-            hint = f"give that workload a score.yaml of its own that names these files, or {found.omission}"
-            yield found.refusal("", "only the main Deployment of a service gets requests", hint)
-        return
+            yield found.refusal("", "only a Deployment or a StatefulSet gets requests", found.omission)
+    elif found.name == parts.setting.service and (_finds_pods(found) or not is_of_main):
+        hint = f"give the service another name in score.yaml, or {found.omission}"
+        yield found.refusal("", "has the name of Slipway's own Service, which leads to the main Deployment", hint)
+    elif fault := values.label_name(found.name):
+        yield found.refusal("", f"its name {fault.message}", "rename it")
+    elif is_of_main and not _finds_pods(found):
+        yield from _replaced_service(found, parts, declared)
+    elif not items(found.body, "spec", "ports") and found.body["spec"].get("clusterIP") != "None":
+        yield found.refusal("spec.ports", "is missing", "add it")
+
+
+def _replaced_service(found: Found, parts: Parts, declared: Declared) -> Iterator[Finding]:
+    """Slipway's own Service takes the place of the team's, so it must have all its ports."""
+    lacks, remove = "Slipway's own Service does not have this", f"remove it, or {found.omission}"
+    if found.body["spec"].get("sessionAffinity") == "ClientIP":
+        yield found.refusal("spec.sessionAffinity", lacks, remove)
     named = {each.get("name"): each.get("containerPort") for each in _container_ports(parts.main)}
     for port in items(found.body, "spec", "ports"):
         target, protocol = port.get("targetPort", port["port"]), port.get("protocol", "TCP")
         number = named.get(target) if isinstance(target, str) else target
+        if port.get("appProtocol", "http") != "http":
+            yield found.refusal("spec.ports.appProtocol", lacks, remove)
         if not isinstance(number, int):
             yield found.refusal("spec.ports", f"no container has the port `{target}`", "write its number")
         elif (port["port"], number, protocol) not in declared.ports:
@@ -221,6 +276,6 @@ def _unplaced(selection: Selection, parts: Parts) -> Iterator[Finding]:
         if is_ours and each.kind == "HorizontalPodAutoscaler":
             yield each.refusal("", "a service has a single autoscaler, for its main Deployment", each.omission)
         elif is_ours and each.kind == "PodDisruptionBudget":
-            yield each.refusal("", "only a Deployment has a budget, and only one", each.omission)
+            yield each.refusal("", "only a Deployment or a StatefulSet has a budget, and only one", each.omission)
         elif not is_ours:
             yield each.refusal("", "belongs to no pod of the service", each.omission)

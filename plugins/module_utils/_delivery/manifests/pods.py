@@ -17,9 +17,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
-WORKLOADS = ("Deployment", "CronJob", "Job")
-# Controllers obey labels with a prefix of their own, for example to take a pod out of the mesh.
-_LABEL = re.compile(r"(?!pod-template-hash|controller-uid|job-name)[^/]+|app\.kubernetes\.io/.+|helm\.sh/chart")
+LASTING = ("Deployment", "StatefulSet")
+WORKLOADS = (*LASTING, "CronJob", "Job")
+# Controllers set or obey these, for example to take a pod out of the mesh.
+_OF_CONTROLLERS = re.compile(r"pod-template-hash|controller-(uid|revision-hash)|job-name|(.*\.)?istio\.io/.*")
 _RESERVED = re.compile(r"(.*\.)?(slipway\.platform|k8s\.io|kubernetes\.io|fluxcd\.io|argoproj\.io)/.*")
 _OF_PEOPLE = (
     "kubernetes.io/description",
@@ -31,12 +32,13 @@ _OF_PEOPLE = (
 
 @dataclass(frozen=True)
 class Supply:
-    """The names to which a pod may refer. ``variables``: those that score.yaml sets."""
+    """The names to which a pod may refer. ``variables``: those that score.yaml sets. ``keys``: see secret_keys.py."""
 
     config_maps: Collection[str]
     claims: Collection[str]
     accounts: Collection[str]
     variables: Collection[str]
+    keys: Mapping[tuple[str, str], str]
 
 
 def template(found: Found) -> Mapping[str, Any]:
@@ -70,6 +72,11 @@ def program(found: Found, setting: Setting) -> Mapping[str, Any] | None:
     return next((each for each in items(spec(found), "containers") if is_own(each, setting)), None)
 
 
+def leading(found: Found, setting: Setting) -> Mapping[str, Any]:
+    """Return the container that a sound workload is there for."""
+    return program(found, setting) or items(spec(found), "containers")[0]
+
+
 def selects(selector: Mapping[str, Any], found: Found) -> bool:
     """Tell whether a label selector that is not empty takes the pods of a workload."""
     own = below(template(found), "metadata", "labels")
@@ -95,6 +102,8 @@ def belongs(found: Found, workload: Found) -> bool:
         target = below(found.body, "spec", "scaleTargetRef")
         return (target.get("kind"), target.get("name")) == (workload.kind, workload.name)
     selector = below(found.body, "spec", "selector")
+    if found.kind == "Service" and labels.POD_NAME in selector:
+        return workload.kind == "StatefulSet" and str(selector[labels.POD_NAME]).rpartition("-")[0] == workload.name
     if found.kind == "Service":
         return selects({"matchLabels": selector}, workload)
     return found.kind == "PodDisruptionBudget" and selects(selector, workload)
@@ -121,6 +130,11 @@ def claim_names(pod: Mapping[str, Any]) -> list[str]:
     return [str(claim.get("claimName")) for claim in claims if claim]
 
 
+def claim_templates(found: Found) -> dict[str, Mapping[str, Any]]:
+    """Return those of a sound StatefulSet by their names."""
+    return {each["metadata"]["name"]: each for each in items(found.body, "spec", "volumeClaimTemplates")}
+
+
 def secret_names(pod: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the field and the name of each Secret that a pod takes as a whole."""
     yield from (("imagePullSecrets", str(each.get("name"))) for each in items(pod, "imagePullSecrets"))
@@ -130,6 +144,12 @@ def secret_names(pod: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     for container in containers(pod):
         secrets = (below(each, "secretRef") for each in items(container, "envFrom"))
         yield from ((f"container {container.get('name')}", str(each.get("name"))) for each in secrets if each)
+
+
+def entry_of(variable: Mapping[str, Any]) -> tuple[str, str] | None:
+    """Return the Secret and the key that a variable comes from."""
+    entry = below(variable, "valueFrom", "secretKeyRef")
+    return (str(entry.get("name")), str(entry.get("key"))) if entry else None
 
 
 def check(found: Found, setting: Setting, supply: Supply) -> Iterator[Finding]:
@@ -147,8 +167,9 @@ def check(found: Found, setting: Setting, supply: Supply) -> Iterator[Finding]:
 
 def _metadata(found: Found, field: str, metadata: Mapping[str, Any]) -> Iterator[Finding]:
     for key, value in below(metadata, "labels").items():
-        if not _LABEL.fullmatch(key):
-            yield found.refusal(f"{field}.labels", f"`{key}` may be a label that a controller obeys", shapes.PATCH)
+        is_reserved = _RESERVED.fullmatch(key) and not key.startswith("app.kubernetes.io/")
+        if is_reserved or _OF_CONTROLLERS.fullmatch(key):
+            yield found.refusal(f"{field}.labels", f"`{key}` is a label that a controller obeys", shapes.PATCH)
         elif key != labels.VERSION and (fault := values.label_key(key) or values.label_value(str(value))):
             yield found.refusal(f"{field}.labels", *fault)
     for key in below(metadata, "annotations"):
@@ -194,11 +215,10 @@ def _secret_variables(
 ) -> Iterator[Finding]:
     for variable in items(container, "env"):
         secret, name = below(variable, "valueFrom", "secretKeyRef"), str(variable.get("name"))
-        is_replaced = is_own(container, setting) and name in supply.variables
+        is_replaced = name in supply.variables or entry_of(variable) in supply.keys
         is_dispensable = secret.get("optional") is True and setting.omits("Secret", str(secret.get("name")))
         if secret and not (is_replaced or is_dispensable):
             hint = f"list {name} under `metadata.slipway.secrets` in score.yaml, or set it under `variables` there"
-            hint = hint if is_own(container, setting) else "remove it: only the service's own image gets secrets"
             message = f"takes {name} from the Secret {secret.get('name')}, which nobody delivers"
             yield found.refusal(f"container {container.get('name')}", message, hint)
 

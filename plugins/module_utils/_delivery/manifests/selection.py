@@ -7,17 +7,20 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, pods, shapes
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, pods, secret_keys, shapes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
 _HOOK = "helm.sh/hook"
-_BEFORE = {"pre-install", "pre-upgrade"}
-_WITH_A_RELEASE = {*_BEFORE, "post-install", "post-upgrade"}
+_MIGRATION = "pre-upgrade"
+_ONCE = {"pre-install", "post-install"}
+_WITH_A_RELEASE = {*_ONCE, _MIGRATION, "post-upgrade"}
+_INNER_PORT = ("name", "port", "targetPort", "protocol", "appProtocol")
 _TESTS = ("Pod", "Job")
 
 
@@ -33,6 +36,7 @@ class Selection:
     others: Sequence[Found]
     findings: Sequence[Finding]
     tests: Sequence[Found] = ()
+    keys: secret_keys.Keys = field(default_factory=dict)
 
     def of_kind(self, *kinds: str) -> list[Found]:
         return [each for each in self.sound if each.kind in kinds]
@@ -42,30 +46,63 @@ def select(
     rendering: Rendering,
     setting: Setting,
     variables: Collection[str],
-    routed: Collection[str] = (),
+    routed: Collection[str] | None = None,
     with_tests: bool = False,
 ) -> Selection:
     """``variables``: the names of those that score.yaml sets. ``routed``: the paths to which it has routes.
 
     ``with_tests``: the chart's Helm tests are to run.
+    Without ``routed``, there is no score.yaml yet, and only Deployments and jobs of the service's image are kept.
     """
     found = [_in_todays_version(each) for each in rendering.objects if _is_of_release(each, with_tests)]
-    wanted = _wanted(found, setting)
-    kept = [each for each in wanted if _is_known(each, setting)]
+    is_known = partial(_is_known if routed is not None else _is_of_program, setting=setting)
+    wanted = _wanted(found, setting, is_known)
+    kept = list(filter(is_known, wanted))
+    others = [each for each in found if each not in kept]
     again = [_in_todays_version(each) for each in rendering.again]
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
-    traffic = _traffic(found, kept, setting, routed)
+    traffic = _traffic(found, kept, setting, routed or ())
     findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
-    findings += _of_omitted([each for each in found if each not in kept], wanted, traffic)
+    findings += _of_omitted(others, wanted, traffic)
+    inner = {each.name for each in kept if each.kind == "Service"}.difference(traffic.services)
+    findings += [warning for each in others for warning in advice.unrouted(each, inner)]
+    findings += [_not_exposed(each) for each in kept if each.name in inner and _is_exposed(each)]
+    kept = [_unexposed(each) if each.name in inner and _is_exposed(each) else each for each in kept]
+    kept = [secret_keys.spelled_out(each, found, setting) if each.kind in pods.WORKLOADS else each for each in kept]
     sound = []
     for each in kept:
         faults = [each.refusal(*fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
         findings += faults
         sound += [] if faults else [replace(each, body=shapes.without_empty(each.body, shapes.KINDS[each.kind]))]
     supply = _supply(found, kept, setting, variables)
-    findings += [fault for each in kept if each.kind in pods.WORKLOADS for fault in pods.check(each, setting, supply)]
+    for workload in (each for each in kept if each.kind in pods.WORKLOADS):
+        findings += [*pods.check(workload, setting, supply), *secret_keys.missing(workload, setting, supply)]
     tests, faults = _tests(rendering.objects, setting, supply) if with_tests else ([], [])
-    return Selection(kept, sound, [each for each in found if each not in kept], [*findings, *faults], tests)
+    return Selection(kept, sound, others, [*findings, *faults], tests, supply.keys)
+
+
+def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Setting) -> list[Found]:
+    """Return the Deployments that may get the service's requests."""
+    own = [each for each in kept if each.kind == "Deployment" and _is_of_program(each, setting)]
+    chosen = [each for each in own if setting.main in ("", each.name)]
+    services = [each for each in found if each.kind == "Service"]
+    served = [each for each in chosen if any(pods.belongs(service, each) for service in services)]
+    return served or chosen
+
+
+def _is_exposed(found: Found) -> bool:
+    return found.kind == "Service" and below(found.body, "spec").get("type") in ("NodePort", "LoadBalancer")
+
+
+def _not_exposed(service: Found) -> Finding:
+    return service.warning("becomes a ClusterIP, since only the service's own pods may call it", "write that type")
+
+
+def _unexposed(service: Found) -> Found:
+    written = below(service.body, "spec")
+    spec = {key: written[key] for key in ("selector", "publishNotReadyAddresses", "sessionAffinity") if key in written}
+    ports = [{key: port[key] for key in _INNER_PORT if key in port} for port in items(written, "ports")]
+    return replace(service, body=service.body | {"spec": spec | {"ports": ports}})
 
 
 def _tests(objects: Sequence[Found], setting: Setting, supply: pods.Supply) -> tuple[list[Found], list[Finding]]:
@@ -104,9 +141,10 @@ def _as_written(subject: str, job: Found, test: Found) -> str:
 
 
 def _traffic(found: Sequence[Found], kept: Sequence[Found], setting: Setting, routed: Collection[str]) -> advice.Traffic:
-    own = {setting.service} | {each.name for each in found if _leads_to(each, kept)}
     workloads = [each for each in found if pods.template(each)]
     services = [each for each in found if each.kind == "Service"]
+    mains = main_candidates(kept, found, setting)
+    own = {setting.service} | {each.name for each in services if any(pods.belongs(each, main) for main in mains)}
     with_pods = {each.name for each in services if any(pods.belongs(each, workload) for workload in workloads)}
     own_services = [each for each in services if each.name in own]
     return advice.Traffic(own, ingress_rules.all_rules(found), with_pods, own_services, routed)
@@ -143,11 +181,11 @@ def _is_of_release(found: Found, with_tests: bool) -> bool:
     return not _is_test(found) or (with_tests and found.kind not in _TESTS)
 
 
-def _wanted(found: Sequence[Found], setting: Setting) -> list[Found]:
+def _wanted(found: Sequence[Found], setting: Setting, is_known: Callable[[Found], bool]) -> list[Found]:
     """The Service, ConfigMaps, claims, autoscaler and budget of a workload that stays out go with it."""
     named = [each for each in found if not setting.omits(each.kind, each.name)]
     workloads = [each for each in found if pods.template(each)]
-    ours = [each for each in workloads if each in named and _is_known(each, setting)]
+    ours = [each for each in workloads if each in named and is_known(each)]
     served = ((each, [workload for workload in workloads if pods.belongs(each, workload)]) for each in named)
     return [each for each, users in served if not users or any(user in ours for user in users)]
 
@@ -158,28 +196,32 @@ def _is_known(found: Found, setting: Setting) -> bool:
         return True
     if found.kind not in shapes.KINDS or (hooks and hooks.isdisjoint(_WITH_A_RELEASE)):
         return False
-    if found.kind == "Job" and hooks.isdisjoint(_BEFORE):
-        return False
-    has_others = found.kind in pods.WORKLOADS and pods.containers(pods.spec(found))
-    return not has_others or pods.program(found, setting) is not None
+    return found.kind != "Job" or (_MIGRATION in hooks and not _has_other_image(found, setting))
 
 
-def _leads_to(found: Found, kept: Sequence[Found]) -> bool:
-    return found.kind == "Service" and any(pods.belongs(found, each) for each in kept if each.kind == "Deployment")
+def _is_of_program(found: Found, setting: Setting) -> bool:
+    return _is_known(found, setting) and found.kind != "StatefulSet" and not _has_other_image(found, setting)
+
+
+def _has_other_image(found: Found, setting: Setting) -> bool:
+    return bool(pods.containers(pods.spec(found))) and pods.program(found, setting) is None
 
 
 def _refusal(found: Found, setting: Setting, traffic: advice.Traffic) -> Finding:
+    hooks = _hooks(found)
     if found.kind not in shapes.KINDS:
         return advice.refusal(found, traffic)
+    if found.kind == "Job" and hooks and hooks <= _ONCE:
+        message = f"Helm runs a hook {', '.join(sorted(hooks))} only once, but a migration runs with each release"
+        hint = f"if it may run again, write its command under `metadata.slipway.migrate`. In any case, {found.omission}"
+        return found.refusal("", message, hint)
     if found.kind == "Job":
         message = "the only Job of a service is its migration: a hook `pre-upgrade` with the service's image"
         hint = f"if it migrates, write its command under `metadata.slipway.migrate`. In any case, {found.omission}"
         return found.refusal("", message, hint)
-    if found.kind in pods.WORKLOADS and pods.program(found, setting) is None:
-        image = pods.repository(str(pods.containers(pods.spec(found))[0].get("image")))
-        hint = f"{advice.SERVER}; otherwise give it its own score.yaml for these files. Then {found.omission}"
-        return found.refusal("", f"runs {image or 'no valid image'}, and not the service's image {setting.image}", hint)
-    return found.refusal("", f"Slipway has no step for the hook {', '.join(sorted(_hooks(found)))}", found.omission)
+    if _is_known(found, setting):
+        return found.refusal("", f"is no Deployment or job of the image {setting.image}", found.omission)
+    return found.refusal("", f"Slipway has no step for the hook {', '.join(sorted(hooks))}", found.omission)
 
 
 def _unstable(wanted: Sequence[Found], again: Sequence[Found]) -> Iterator[Finding]:
@@ -209,4 +251,5 @@ def _supply(found: Sequence[Found], kept: Sequence[Found], setting: Setting, var
         claims={each.name for each in kept if each.kind == "PersistentVolumeClaim"},
         accounts={*accounts, "default", setting.service},
         variables=variables,
+        keys=secret_keys.supplied(kept, setting, variables),
     )

@@ -244,8 +244,10 @@ _OR_OMIT = "remove it, or add this Service to `omit`: `service.ports` of score.y
 _SERVICE: Schema = {
     "type": _one_of("ClusterIP", why=f"{_BY_THE_GATEWAY}. Or add this Service to `omit`"),
     "selector": _TEXT_MAP,
-    "ports": listed(_fields(_SERVICE_PORT | {"appProtocol": _one_of("http")}, "port", other=_OR_OMIT)),
-    "sessionAffinity": _one_of("None"),
+    "ports": listed(_fields(_SERVICE_PORT | {"appProtocol": _TEXT}, "port", other=_OR_OMIT)),
+    "clusterIP": _one_of("None", "", why="the cluster chooses the address"),
+    "publishNotReadyAddresses": _FLAG,
+    "sessionAffinity": _one_of("None", "ClientIP"),
     "internalTrafficPolicy": _one_of("Cluster"),
 }
 _USAGE = _fields(
@@ -272,10 +274,27 @@ _BUDGET: Schema = {
 }
 _CLAIM: Schema = {
     "accessModes": listed(_one_of("ReadWriteOnce", "ReadWriteMany")),
+    "storageClassName": _TEXT,
     "resources": _fields({"requests": _fields({"storage": _AMOUNT}, "storage")}, "requests"),
     "volumeMode": _one_of("Filesystem"),
 }
-_STORAGE = "remove it: the inventory chooses the storage, with release_settings.storage_class"
+STORAGE = "remove it: the inventory chooses the storage, with release_settings.storage_class"
+_CLAIM_TEMPLATE: Schema = {
+    **_all(_TEXT, "apiVersion", "kind"),
+    "metadata": _fields(_OF_TEMPLATES | {"name": _LABEL}, "name", other="remove it"),
+    "spec": _fields(_CLAIM, "resources", other=STORAGE),
+    "status": {},
+}
+_EVERY_POD = "a release must replace every pod"
+_STEPS = _fields({"maxUnavailable": _NUMBER_OR_TEXT, "partition": whole(0, 0) | {"x-expected": f"0: {_EVERY_POD}"}})
+_STATEFUL_SET: Schema = {
+    **{key: each for key, each in _DEPLOYMENT.items() if key not in ("strategy", "progressDeadlineSeconds")},
+    "serviceName": _TEXT,
+    "podManagementPolicy": _one_of("OrderedReady", "Parallel", ""),
+    "updateStrategy": _fields({"type": _one_of("RollingUpdate", why=_EVERY_POD), "rollingUpdate": _STEPS}),
+    "volumeClaimTemplates": listed(_fields(_CLAIM_TEMPLATE, "metadata", "spec", other="remove it")),
+    "persistentVolumeClaimRetentionPolicy": _fields(_all(_one_of("Retain", "Delete"), "whenDeleted", "whenScaled")),
+}
 _ROLE = "remove them; for an IAM role, write aws_role in the service's item of slipway_services"
 
 
@@ -286,6 +305,7 @@ def _object(version: str, *required: str, **fields: Schema) -> Schema:
 
 KINDS: dict[str, Schema] = {
     "Deployment": _object("apps/v1", "spec", spec=_fields(_DEPLOYMENT, "template", other="remove it")),
+    "StatefulSet": _object("apps/v1", "spec", spec=_fields(_STATEFUL_SET, "template", other="remove it")),
     "CronJob": _object("batch/v1", "spec", spec=_fields(_CRON_JOB, "schedule", "jobTemplate", other="remove it")),
     "Job": _object("batch/v1", "spec", spec=_JOB),
     "ConfigMap": _object("v1", data=_TEXT_MAP, binaryData=_TEXT_MAP, immutable=_FLAG),
@@ -301,5 +321,5 @@ KINDS: dict[str, Schema] = {
         spec=_fields(_AUTOSCALER, "scaleTargetRef", "maxReplicas", other="remove it"),
     ),
     "PodDisruptionBudget": _object("policy/v1", "spec", spec=_fields(_BUDGET, "selector", other="remove it")),
-    "PersistentVolumeClaim": _object("v1", "spec", spec=_fields(_CLAIM, "resources", other=_STORAGE)),
+    "PersistentVolumeClaim": _object("v1", "spec", spec=_fields(_CLAIM, "resources", other=STORAGE)),
 }

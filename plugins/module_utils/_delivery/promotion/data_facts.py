@@ -10,7 +10,7 @@ from dataclasses import replace
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, migrated, migrations, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, DEPLOYMENT, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, DEPLOYMENT, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Forecast
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import DRILLS, TRIALS, Facts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
@@ -65,7 +65,7 @@ def migrating(client: Client, namespace: str, plan: Plan) -> frozenset[str] | No
     if not plan.sent:
         return None
     known = migrations.look(client, namespace)
-    running = needs.live(client, namespace, (DEPLOYMENT, CRON_JOB), labels.selector(""))
+    running = needs.live(client, namespace, (DEPLOYMENT, STATEFUL_SET, CRON_JOB), labels.selector(""))
     in_use = _secrets(running)
     due = [job for job in _migration_jobs(plan) if not known.baseline([job], [job])]
     return frozenset(parts.service_of(job) for job in due if _secrets([job]) & in_use)

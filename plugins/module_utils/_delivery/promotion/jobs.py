@@ -30,6 +30,7 @@ class Job:
     next_run: str
     problem: str
     digest: str
+    is_companion: bool = False
 
 
 def read(client: Client, namespace: str, now: datetime) -> list[Job]:
@@ -51,7 +52,8 @@ def judge(cron_job: Object, runs: Sequence[Object], now: datetime) -> Job:
     last = f"{newest[0]['metadata']['creationTimestamp']} {results[ready.verdict(newest[0]).state]}" if newest else "none yet"
     image = spec["jobTemplate"]["spec"]["template"]["spec"]["containers"][0]["image"]
     ahead, problem = ("", "") if spec.get("suspend") else (schedule.shown(next_run) if next_run else "unknown", ", and ".join(filter(None, (failed, missed))))
-    return Job(*_name(cron_job), " ".join(times), last, ahead, problem, running.digest_of(image))
+    digest = running.digest_of(image)
+    return Job(*_name(cron_job), " ".join(times), last, ahead, problem, digest, parts.is_companion(cron_job))
 
 
 def _name(each: Object) -> tuple[str, str]:

@@ -156,8 +156,8 @@ def _rules(path: Path, unchecked: bool) -> tuple[Policy | None, Trust | None]:
 
 
 def images_of(manifests: Iterable[Object]) -> set[str]:
-    """Return the images, by digest, of all containers in the Deployments, and of their smoke tests."""
-    deployments = [each for each in manifests if each["kind"] == "Deployment"]
+    """Return the images, by digest, of all containers in the Deployments and StatefulSets, and of their smoke tests."""
+    deployments = [each for each in manifests if each["kind"] in ("Deployment", "StatefulSet")]
     pods = [each["spec"]["template"]["spec"] for each in deployments]
     images = {one["image"] for pod in pods for one in (*pod.get("initContainers", ()), *pod["containers"])}
     images.update(*map(smoke_images, deployments))

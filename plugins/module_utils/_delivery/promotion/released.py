@@ -157,9 +157,9 @@ def _templates(revision: Revision | None) -> dict[str, Object]:
 
 def _services(revision: Revision, entries: Sequence[Entry]) -> dict[str, Released]:
     since = timestamps.parse(revision.created) if revision.created else LONG_AGO
-    templates, found = _templates(revision), {}
+    by_service, found = running.containers_in(revision.manifests), {}
     for name, served in versions(revision.manifests, entries).items():
-        digest, containers = running.digest_of(served.image), running.containers_of(templates[name]["spec"])
+        digest, containers = running.digest_of(served.image), by_service[name]
         wanted = Intended(name, served.tag, digest, since, "", frozenset([digest]), containers, revision.author)
         found[name] = Released(wanted, revision.number, served, bool(revision.restores))
     return found

@@ -12,16 +12,16 @@ image without a tag it is the digest of the configuration.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME, is_synced
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, images_by_container, process_of, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import without_ended_helpers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 
@@ -126,10 +126,15 @@ def containers_of(template: Mapping[str, Any]) -> dict[str, str]:
     return {container["name"]: digest_of(container.get("image", "")) for container in listed}
 
 
+def containers_in(manifests: Sequence[Object]) -> dict[str, dict[str, str]]:
+    """Return the digest of each container in the pod templates, by service."""
+    found = {service: images_by_container(each, manifests) for service, each in deployments(manifests).items()}
+    return {service: {name: digest_of(image) for name, image in own.items()} for service, own in found.items()}
+
+
 def templates(kubeconfig: Path, namespace: str) -> dict[str, dict[str, str]]:
-    """Return the digest of each container in the pod templates of the Deployments, by service."""
-    found = Client.open(kubeconfig).find(DEPLOYMENT, namespace)
-    return {one["metadata"]["name"]: containers_of(one["spec"]["template"]["spec"]) for one in found}
+    client = Client.open(kubeconfig)
+    return containers_in([*client.find(DEPLOYMENT, namespace), *client.find(STATEFUL_SET, namespace)])
 
 
 def _either(pod: Mapping[str, Any], records: Mapping[str, Intended], coming: Mapping[str, Intended]) -> PodVerdict:
@@ -143,6 +148,9 @@ def _pod(pod: Mapping[str, Any], records: Mapping[str, Intended]) -> PodVerdict:
     metadata = pod["metadata"]
     service = service_of(pod)
     record = records.get(service)
+    if record and (process := process_of(pod)):
+        own = {key.partition("/")[2]: each for key, each in record.containers.items() if key.startswith(f"{process}/")}
+        record = replace(record, containers={**record.containers, **own})
     containers = tuple(_container(found, record) for found in _containers(without_ended_helpers(pod)))
     worst = next((c for verdict in (NO, UNKNOWN) for c in containers if c.verdict == verdict), None)
     if is_synced(pod):

@@ -426,7 +426,8 @@ def _with_processes(service: Service, live: Mapping[str, Any], cron: Sequence[jo
     ill = [service.health] if service.healthy == NO else []
     ill += [f"{one['ready']} of {one['replicas']} pods of {name} are ready" for name, one in processes.items() if one["ready"] < one["replicas"]]
     ill += [f"the job {job.name} {job.problem}" for job in cron if job.problem]
-    digests = {**{name: one["digest"] for name, one in live.get("processes", {}).items()}, **{job.name: job.digest for job in cron}}
+    digests = {name: one["digest"] for name, one in live.get("processes", {}).items() if not one.get("companion")}
+    digests |= {job.name: job.digest for job in cron if not job.is_companion}
     if service.as_intended == YES and (other := next((name for name, digest in digests.items() if digest not in wanted), "")):
         service = replace(service, as_intended=NO, reason=f"{other} has another image than the service: {digests[other] or 'one without a digest'}")
     service = replace(service, healthy=NO, health="; ".join(ill)) if ill else service

@@ -32,7 +32,7 @@ _DERIVED = (labels.VERSION, "slipway.platform/config-hash")
 """The label and the annotation that follow from the version and the variables, which have lines of their own."""
 _UNCHANGED = {"variables": "no change", "migration": "none", "hosts": "no change"}
 _UNSEEN = "those of "
-_WEIGHTY = (*sorted(DATA_KINDS), "Deployment", "CronJob", "HTTPRoute", "Route")
+_WEIGHTY = (*sorted(DATA_KINDS), "Deployment", "StatefulSet", "CronJob", "HTTPRoute", "Route")
 
 
 def rows(plan: Plan, pairs: Sequence[Pair], forecasts: Sequence[Forecast] = ()) -> list[tuple[str, str]]:
@@ -146,7 +146,8 @@ def _variables(plan: Plan, pairs: Sequence[Pair], maps: Mapping[str, Object]) ->
     found: dict[str, dict[str, dict[str, None]]] = defaultdict(lambda: defaultdict(dict))
     services = parts.deployments(pair.new for pair in pairs if pair.new)
     for pair in pairs:
-        if not pair.before and pair.new.get("kind") in ("Deployment", "CronJob") and parts.process_of(pair.new):
+        has_pods = pair.new.get("kind") in ("Deployment", "StatefulSet", "CronJob")
+        if not pair.before and has_pods and parts.process_of(pair.new):
             if own := _own(_values(pair.new, maps), _values(services.get(parts.service_of(pair.new), {}), maps)):
                 found[pair.new["metadata"]["name"]]["sets"] |= dict.fromkeys(own)
         elif pair.new and (pair.old or (not pair.before and pair.new.get("kind") == "Deployment")):

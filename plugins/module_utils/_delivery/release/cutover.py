@@ -24,13 +24,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, mesh, plan, route_filters
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import AUTOSCALER, DEPLOYMENT, POD, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import AUTOSCALER, POD, Key, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import joining, refresh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
 
 _ROUTES = ("HTTPRoute", "Route")
-_SERVING = (*_ROUTES, "Service", "NetworkPolicy", "Deployment")
+_SERVING = (*_ROUTES, "Service", "NetworkPolicy", "Deployment", "StatefulSet")
 Objects = Mapping[tuple[str, str], Object]
 """The objects of a release by kind and name."""
 Ports = dict[tuple[int, str], Object]
@@ -115,13 +115,13 @@ def joined(first: engine.Result, second: engine.Result) -> engine.Result:
 
 
 def _free_volumes(client: Client, request: plan.Request, gone: Iterable[Object], progress: Progress) -> None:
-    """Stop the Deployments that leave their volume to another one, as after a rename: two programs must not write to the same files."""
+    """Stop the workloads that leave their volume to another one, as after a rename: two writers damage the files."""
     single = {m["metadata"]["name"] for m in request.manifests if m["kind"] == "PersistentVolumeClaim" and "ReadWriteMany" not in m["spec"]["accessModes"]}
     taken = single & Needs(tuple(request.manifests)).claims
     for old in gone:
-        if old["kind"] == "Deployment" and (claims := taken & Needs((old,)).claims):
+        if old["kind"] in ("Deployment", "StatefulSet") and (claims := taken & Needs((old,)).claims):
             progress(f"stopping {old['metadata']['name']}, because only one pod can use the volume {min(claims)}")
-            client.delete(DEPLOYMENT, request.namespace, old["metadata"]["name"])
+            client.delete(kind_of(old), request.namespace, old["metadata"]["name"])
             while client.find(POD, request.namespace, labels=labels.matching(old["spec"]["selector"]["matchLabels"])):
                 if client.until is not None and client.clock() > client.until:
                     raise NotReady(f"the pods of {old['metadata']['name']} did not end in time, so they still hold the volume {min(claims)}; run this again")

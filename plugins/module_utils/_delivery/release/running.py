@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, FLUX_OWNER, POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, FLUX_OWNER, POD, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import version_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -58,7 +58,7 @@ def read(params: Mapping[str, Any]) -> Running:
     pods = client.find(POD, namespace) if deployments else []
     listed = [{"revision": r.number, "status": r.status, "created": r.created, "restores": r.restores, "author": r.author} for r in revisions]
     serving = primaries.serving(deployments, primaries.lookup(client, namespace))
-    found = services(serving, pods)
+    found = services([*serving, *_stateful_sets(client, namespace, name)], pods)
     for target in filter(primaries.is_target, deployments):
         service = target["metadata"]["name"]
         primary = next((d for d in serving if d["metadata"]["name"] == service + parts.PRIMARY), None)
@@ -77,7 +77,12 @@ def without_history(client: Client, namespace: str, pods: Iterable[Mapping[str, 
     released = [each for each in listed if labels.of(labels.template(each)).get(labels.COMPONENT) != labels.NEXT]
     serving = primaries.serving(released, primaries.lookup(client, namespace))
     versions = images(each | {"metadata": each["metadata"] | {"name": primaries.name_of(each)}} for each in released)
+    serving += _stateful_sets(client, namespace, namespace)
     return Running(0, [], services(serving, map(dict, pods)), versions)
+
+
+def _stateful_sets(client: Client, namespace: str, name: str) -> list[Object]:
+    return client.find(STATEFUL_SET, namespace, labels=f"{ApplySet(name, namespace).selector},{labels.PROCESS}")
 
 
 def services(deployments: Iterable[Object], pods: Iterable[Object]) -> dict[str, dict[str, Any]]:
@@ -88,7 +93,8 @@ def services(deployments: Iterable[Object], pods: Iterable[Object]) -> dict[str,
     for deployment, one in seen:
         if parts.process_of(deployment) and (service := found.get(parts.service_of(deployment))):
             service.setdefault("processes", {})[parts.process_of(deployment)] = one
-            service["as_wanted"] &= one["as_wanted"] and one["digest"] == service["digest"]
+            one |= {"companion": True} if parts.is_companion(deployment) else {}
+            service["as_wanted"] &= one["as_wanted"] and ("companion" in one or one["digest"] == service["digest"])
     return found
 
 

@@ -19,6 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import changed, deployments, flags_of, service_of
 
+_WITH_PODS = ("Deployment", "StatefulSet", "Job")
+
 
 @dataclass(frozen=True)
 class Entry:
@@ -111,6 +113,6 @@ def shape(manifests: Iterable[Object], service: str) -> str:
     found = []
     for each in (one for one in manifests if service_of(one) == service and one["kind"] != "PodDisruptionBudget"):
         kind, spec = each["kind"], each.get("spec", {})
-        content = spec["template"]["spec"] if kind in ("Deployment", "Job") else {**spec, "minReplicas": 0, "ingress": []}
+        content = spec["template"]["spec"] if kind in _WITH_PODS else {**spec, "minReplicas": 0, "ingress": []}
         found.append(json.dumps([kind, "" if kind == "Job" else each["metadata"]["name"], content], sort_keys=True))
     return hashlib.sha256("\n".join(sorted(found)).encode()).hexdigest()[:32]

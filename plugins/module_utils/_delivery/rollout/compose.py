@@ -17,8 +17,8 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import route_filters
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, service_in, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, INSIDE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, id_of, is_companion, service_in, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import sticky
 
 HEADER = "Slipway-Version"
@@ -99,9 +99,15 @@ def _component(manifest: Object) -> str:
 def _old_version(before: Sequence[Object], after: Sequence[Object]) -> list[Object]:
     """Return the old version's objects, and what the new pods need. Only the new migration runs."""
     needed = [m for m in after if m["kind"] in _CONTENT or _component(m) == _MIGRATION]
+    running = set(map(id_of, before))
+    needed += [m for m in after if _is_called_inside(m) and id_of(m) not in running and m not in needed]
     names = {(m["kind"], m["metadata"]["name"]) for m in needed}
     mine = [m for m in before if m["kind"] not in ("HTTPRoute", "Job") and (m["kind"], m["metadata"]["name"]) not in names]
     return [*mine, *needed]
+
+
+def _is_called_inside(manifest: Object) -> bool:
+    return is_companion(manifest) or _component(manifest) == INSIDE
 
 
 def _still_called(old: Sequence[Object], new: Sequence[Object], callers: Iterable[str]) -> list[Object]:

@@ -249,7 +249,8 @@ def _ended(pods: Iterable[Object], since: float) -> str:
 def to_blame(facts: Mapping[str, Any], manifests: Iterable[Object], services: Container[str]) -> list[str]:
     """Return the one of the services whose program did not start. A rejection lasts, so a full cluster or an unreachable registry blames none."""
     pod = str(facts.get("object", "")).rpartition("/")[2]
-    owners = {m["metadata"]["name"]: m for m in manifests if m["kind"] == "Deployment" and pod.startswith(f"{m['metadata']['name']}-")}
+    lasting = [m for m in manifests if m["kind"] in ("Deployment", "StatefulSet")]
+    owners = {m["metadata"]["name"]: m for m in lasting if pod.startswith(f"{m['metadata']['name']}-")}
     name = max(owners, key=len, default="")
     owner = service_of(owners[name]) if name and process_of(owners[name]) else name
     return [owner] if owner in services and facts.get("cause") in _OF_THE_PROGRAM else []

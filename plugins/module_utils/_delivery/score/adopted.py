@@ -2,26 +2,34 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Put the team's own manifests into the objects that Slipway creates for a service.
 
-Names, selectors, the Service, the account and the policies stay Slipway's: all later steps find a service by them.
+Selectors, the Service, the account and the policies stay Slipway's: all later steps find a service by them.
+StatefulSets and further Services keep their names, because these are addresses.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+import json
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import process_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS, process_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_pod, configuration, pod, processes
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_pod, claims, configuration, network, pod, processes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest, selector
 
 _OF_DEPLOYMENTS = ("minReadySeconds", "progressDeadlineSeconds", "revisionHistoryLimit")
 _OF_CRON_JOBS = ("concurrencyPolicy", "startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit")
 """The other fields come through the workload, where the inventory can change them."""
 _OUR_LABELS = (labels.NAME, labels.INSTANCE, labels.COMPONENT, labels.VERSION, labels.PART_OF, labels.MANAGED)
+_OF_STATEFUL_SETS = ("minReadySeconds", "podManagementPolicy", "revisionHistoryLimit", "serviceName", "updateStrategy")
+_OF_SERVICES = ("clusterIP", "publishNotReadyAddresses", "sessionAffinity")
+_WITH_DATA = {labels.COMPANION: labels.WITH_DATA}
 _BUDGET = "PodDisruptionBudget"
+_SLEEP = re.compile(r"(?:(?:/usr)?(?:/bin/)?(?:ba)?sh -c )?(?:/usr)?(?:/bin/)?sleep (\d{1,5})s?")
 
 
 def joined(service: Context, ours: Sequence[Manifest]) -> list[Manifest]:
@@ -29,37 +37,116 @@ def joined(service: Context, ours: Sequence[Manifest]) -> list[Manifest]:
     parts = adopted_pod.parts_of(service)
     contexts = {"": service, **{process.name: context for context, process in processes.each(service)}}
     found = [each for each in adopted_pod.config_maps(service).values() if each not in ours]
+    found += [network.inside(service), *_services(service)] if parts.services else []
+    early = _claims_of_companions(service)
     for each in ours:
         name = process_of(each)
         if each["kind"] in ("Deployment", "CronJob"):
-            found.append(_workload(contexts[name], each, parts.workloads[name]))
+            found.append(_workload(service, contexts[name], each, parts.workloads[name]))
         elif each["kind"] == "HorizontalPodAutoscaler":
             found.append(_autoscaler(service, each))
+        elif each["kind"] == claims.KIND and each["metadata"]["name"] in early:
+            found.append(each | {"metadata": each["metadata"] | {"labels": labels.of(each) | _WITH_DATA}})
         elif each["kind"] != _BUDGET or name not in parts.budgets:
             found.append(each)
     return [*found, *(_budget(contexts[name], budget) for name, budget in parts.budgets.items())]
 
 
 def _chosen(written: Mapping[str, Any], keys: Collection[str]) -> Manifest:
-    return {key: written[key] for key in keys if written.get(key) not in (None, [], {})}
+    return {key: written[key] for key in keys if written.get(key) not in (None, "", [], {})}
 
 
-def _workload(context: Context, ours: Manifest, owner: Found) -> Manifest:
-    written, before = owner.body["spec"], labels.template(ours)
-    spec = adopted_pod.spec(context, owner, configuration.of(context, context.workload.main))
+def _claims_of_companions(service: Context) -> set[str]:
+    """Return the names of the claims that must exist before a migration."""
+    parts = adopted_pod.parts_of(service)
+    owners = [each for each in parts.workloads.values() if parts.companion(each) == labels.WITH_DATA]
+    starts = tuple(f"{each}-{owner.name}-" for owner in owners for each in pods.claim_templates(owner))
+    used = [name for name, claim in parts.claims.items() if any(pods.belongs(claim, owner) for owner in owners)]
+    chosen = [claim for name, claim in service.claims.items() if name in used or name.startswith(starts)]
+    return {claim["metadata"]["name"] for claim in chosen}
+
+
+def _services(service: Context) -> Iterator[Manifest]:
+    """Create the team's Services, with selectors that can take no pod of another service."""
+    parts = adopted_pod.parts_of(service)
+    for found in (each for each in parts.services if each.name != service.name):
+        written = found.body["spec"]
+        further = selector(service.name, "process") | _membership(found)
+        chosen = service.selector() if pods.belongs(found, parts.main) else further
+        spec = _chosen(written, _OF_SERVICES) | {"selector": chosen | _chosen(written["selector"], [labels.POD_NAME])}
+        ports = [{"protocol": "TCP", "targetPort": port["port"], **port} for port in written.get("ports", ())]
+        spec |= {"type": "ClusterIP", **({"ports": ports} if ports else {})}
+        metadata = service.metadata(found.name, labels.INSIDE)
+        yield {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+
+
+def _membership(service: Found) -> dict[str, str]:
+    """Return the label of the pods behind a Service, which may lead to several workloads."""
+    return {f"service.{ANNOTATION}/{service.name}": "true"}
+
+
+def _template(service: Context, context: Context, before: Manifest, owner: Found) -> Manifest:
+    parts = adopted_pod.parts_of(context)
+    is_companion = context.process and context.process.companion
+    configured = service if is_companion else context
+    spec = adopted_pod.spec(context, owner, configuration.of(configured, configured.workload.main))
     spec = _chosen(before["spec"], ("restartPolicy", "topologySpreadConstraints")) | spec
     spec = spec if context.process else _serving(context, spec, before["spec"])
-    template = {"metadata": _metadata(before["metadata"], below(pods.template(owner), "metadata")), "spec": spec}
+    ours = _of_companion(context, before["metadata"], spec) if is_companion else before["metadata"]
+    metadata = _metadata(ours, below(pods.template(owner), "metadata"))
+    for each in parts.services if owner.kind in pods.LASTING else ():
+        if pods.belongs(each, owner) and not pods.belongs(each, parts.main):
+            metadata["labels"] |= _membership(each)
+    return {"metadata": metadata, "spec": spec}
+
+
+def _of_companion(context: Context, ours: Manifest, spec: Manifest) -> Manifest:
+    """Let only the Secrets that a pod reads replace it, and no other setting of the service."""
+    text, versions = json.dumps(spec), configuration.secret_versions(context)
+    read = ",".join(f"{name}={version}" for name, version in sorted(versions.items()) if f'"{name}"' in text)
+    annotations = {key: each for key, each in ours["annotations"].items() if not key.startswith(f"{ANNOTATION}/")}
+    if read and SECRET_VERSIONS in ours["annotations"]:
+        annotations[SECRET_VERSIONS] = read
+    return {"labels": ours["labels"], **({"annotations": annotations} if annotations else {})}
+
+
+def _workload(service: Context, context: Context, ours: Manifest, owner: Found) -> Manifest:
+    written = owner.body["spec"]
+    template = _template(service, context, labels.template(ours), owner)
     metadata = _metadata(ours["metadata"], owner.body["metadata"])
     metadata["annotations"] = metadata.get("annotations", {}) | {labels.WRITTEN_IN: owner.file}
+    is_alone = _is_alone(context, owner)
+    if owner.kind == "StatefulSet":
+        spec = _stateful(context, ours["spec"], owner) | {"template": template}
+        return ours | {"kind": owner.kind, "metadata": metadata | {"name": owner.name}, "spec": spec}
     if owner.kind == "Deployment":
-        strategy = _strategy(ours["spec"]["strategy"], written.get("strategy", {}))
+        wanted = {"type": "Recreate"} if is_alone else written.get("strategy", {})
+        strategy = _strategy(ours["spec"]["strategy"], wanted)
         changed = _chosen(written, _OF_DEPLOYMENTS) | {"strategy": strategy, "template": template}
         return ours | {"metadata": metadata, "spec": ours["spec"] | changed}
     job = ours["spec"]["jobTemplate"]
     lifetime = _chosen(written["jobTemplate"]["spec"], ["ttlSecondsAfterFinished"])
     job = job | {"spec": job["spec"] | lifetime | {"template": template}}
     return ours | {"metadata": metadata, "spec": ours["spec"] | _chosen(written, _OF_CRON_JOBS) | {"jobTemplate": job}}
+
+
+def _is_alone(context: Context, owner: Found) -> bool:
+    """Tell whether a further process has a claim that only one pod can use."""
+    exclusive = adopted_pod.parts_of(context).exclusive_claims(owner)
+    if exclusive and context.process and context.process.replicas > 1:
+        cause = f"slipway_services ({context.name}) gives {context.process.name} {context.process.replicas} replicas"
+        raise InvalidInput(f"{cause}, but only one pod can use the claim {exclusive[0].name}; write 1")
+    return bool(exclusive and context.process)
+
+
+def _stateful(context: Context, ours: Manifest, owner: Found) -> Manifest:
+    """Without a policy of retention, Kubernetes keeps the claims."""
+    spec = _chosen(ours, ("minReadySeconds", "replicas", "revisionHistoryLimit", "selector"))
+    spec |= _chosen(owner.body["spec"], _OF_STATEFUL_SETS)
+    for name, each in pods.claim_templates(owner).items():
+        template = {"metadata": {"name": name}, "spec": claims.template(context, each)}
+        spec.setdefault("volumeClaimTemplates", []).append(template)
+    return spec
 
 
 def _strategy(ours: Manifest, written: Mapping[str, Any]) -> Manifest:
@@ -88,9 +175,38 @@ def _serving(context: Context, spec: Manifest, ours: Manifest) -> Manifest:
         program["readinessProbe"] = model["readinessProbe"]
     grace = (ours | spec)["terminationGracePeriodSeconds"]
     containers = [program, *others]
-    if grace > context.leave_seconds + pod.MARGIN_SECONDS:  # or the program would have no time left to stop
+    if context.balanced:
+        grace += context.leave_seconds if "terminationGracePeriodSeconds" in spec else 0
+        containers = [_with_long_pause(each, context.leave_seconds) for each in containers]
+    if context.balanced or grace > context.leave_seconds + pod.MARGIN_SECONDS:  # or no time would be left to stop
         containers = [each | {"lifecycle": model["lifecycle"] | each.get("lifecycle", {})} for each in containers]
     return spec | {"containers": containers, "terminationGracePeriodSeconds": grace}
+
+
+def _with_long_pause(container: Manifest, seconds: int) -> Manifest:
+    """Lengthen a pause that is too short for a load balancer."""
+    own = _pause(container)
+    if own is None or own >= seconds:
+        return container
+    return container | {"lifecycle": container["lifecycle"] | {"preStop": {"sleep": {"seconds": seconds}}}}
+
+
+def _pause(container: Mapping[str, Any]) -> int | None:
+    """Return the seconds of a hook preStop that does nothing but wait."""
+    hook = below(container, "lifecycle", "preStop")
+    command = _SLEEP.fullmatch(" ".join(below(hook, "exec").get("command", ())))
+    return int(command[1]) if command else below(hook, "sleep").get("seconds")
+
+
+def warnings(context: Context) -> Iterator[str]:
+    """A container has a single hook preStop, so Slipway can't put its pause before the team's."""
+    if not (context.workload.adopted and context.balanced):
+        return
+    main = context.workload.adopted.main
+    for container in pods.spec(main)["containers"]:
+        if below(container, "lifecycle", "preStop") and _pause(container) is None:
+            cause = f"{main.file}: {main.title}: the preStop of {container['name']} replaces the pause before SIGTERM"
+            yield f"{cause}; let it wait {context.leave_seconds} s first, or the load balancer loses requests"
 
 
 def _ports(spec: Manifest, wanted: Sequence[Manifest]) -> Manifest:

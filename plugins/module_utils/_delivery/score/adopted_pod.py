@@ -7,20 +7,21 @@ from __future__ import annotations
 import copy
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from pathlib import PurePosixPath
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import TEMPORARY_VOLUME, VOLUME_PREFIX
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, pods, secret_keys
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adoption, configuration, disk, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import literal
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import BINDING_VARIABLE
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Migration
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Container, Migration
 
-_NOTHING = Configuration([], [], [], [], [])
 _PROBES = ("startupProbe", "readinessProbe", "livenessProbe")
 _FIRST_PORT_WITHOUT_ROOT = 1024
 _OF_SERVERS = ("ports", "lifecycle", *_PROBES)
@@ -37,6 +38,7 @@ def config_maps(context: Context) -> dict[str, Manifest]:
     made = {}
     for name, found in parts_of(context).config_maps.items():
         contents = {key: found.body[key] for key in ("data", "binaryData") if found.body.get(key)}
+        contents = _moved(context, contents)
         short = name.removeprefix(f"{context.name}-")[:150].rstrip(".-")
         made[name] = configuration.config_map(replace(context, process=None), f"{context.name}-{short}", contents)
     return made
@@ -54,6 +56,10 @@ def spec(context: Context, owner: Found, config: Configuration) -> Manifest:
     if program is not None:  # a Helm test may have another image
         made["containers"].sort(key=lambda each: each["name"] != program["name"])
     made["volumes"] = _volumes(context, owner, written, config)
+    if context.process and context.process.companion:  # the service's settings and user must not restart a database
+        used = {mount["name"] for each in pods.containers(made) for mount in each["volumeMounts"]}
+        made["volumes"] = [each for each in made["volumes"] if each["name"] in used]
+        context = replace(context, workload=replace(context.workload, user=None))
     common = pod.common(context)
     made["securityContext"] = _security(common["securityContext"], written.get("securityContext", {}))
     made["securityContext"] |= _for_low_ports(context, written)
@@ -94,6 +100,8 @@ def of_command(
 def _renamed(context: Context, owner: Found) -> Manifest:
     """Return a copy of the team's pod that names the ConfigMaps, claims and pods of the release."""
     written = copy.deepcopy(dict(pods.spec(owner)))
+    for key in {"containers", "initContainers"} & set(written):
+        written[key] = [each | _moved(context, _texts(each)) for each in written[key]]
     maps = config_maps(context)
     for reference in pods.config_map_references(written):
         if reference["name"] in maps:  # otherwise score.yaml replaces the variable
@@ -104,6 +112,15 @@ def _renamed(context: Context, owner: Found) -> Manifest:
     for key in {"affinity", "topologySpreadConstraints"} & set(written):
         written[key] = _selecting(context, owner, written[key])
     return {key: value for key, value in written.items() if value not in ([], {}, "")}
+
+
+def _texts(container: Manifest) -> Manifest:
+    return {key: container[key] for key in ("command", "args", "env", "lifecycle", *_PROBES) if key in container}
+
+
+def _moved(context: Context, value: Manifest) -> Manifest:
+    moved: Manifest = addresses.moved(value, parts_of(context).services, context.settings.namespace)
+    return moved
 
 
 def _selecting(context: Context, owner: Found, value: Any) -> Any:
@@ -143,24 +160,42 @@ def _for_low_ports(context: Context, written: Manifest) -> Manifest:
 def _container(context: Context, written: Manifest, config: Configuration, secrets: set[str], owner: Found) -> Manifest:
     found = parts_of(context)
     is_own = pods.is_own(written, found.setting)
-    source = adoption.container(context.workload, found, written)
-    is_program = written["name"] == (pods.program(owner, found.setting) or {}).get("name")
+    source = adoption.container(context.others[context.name], found, written)
+    is_program = written["name"] == pods.leading(owner, found.setting)["name"]
     if is_program and owner is not found.migration and owner not in found.tests:
         source = replace(source, requests=context.workload.main.requests, limits=context.workload.main.limits)
-    ours = pod.container(context, source, config if is_own else _NOTHING)
+    instead = _instead_of_secrets(context, source, written, config, secrets)
+    ours = pod.container(context, source, config if is_own else instead)
     mounts = [each for each in written.get("volumeMounts", ()) if each["name"] not in secrets]
     sources = [each for each in written.get("envFrom", ()) if "secretRef" not in each]
     made = {
         **written,
         **{key: _with_number(written[key], written.get("ports", ())) for key in _PROBES if key in written},
         "image": ours["image"],
-        "env": _variables(context, written, config) if is_own else _without_secrets(written),
+        "env": _variables(context, written, config, instead) if is_own else [*instead.env, *_without_secrets(written)],
         "envFrom": [*sources, *ours.get("envFrom", ())],
         "resources": ours["resources"],
         "securityContext": _container_security(context, ours["securityContext"], written.get("securityContext", {})),
         "volumeMounts": _mounts(mounts, ours["volumeMounts"]),
     }
     return {key: value for key, value in made.items() if value not in ([], {}, "")}
+
+
+def _instead_of_secrets(
+    context: Context,
+    source: Container,
+    written: Manifest,
+    config: Configuration,
+    secrets: set[str],
+) -> Configuration:
+    """Return the variables and files of score.yaml that stand where a container had those of a Secret."""
+    in_score = context.others[context.name].main
+    values = {**in_score.variables, **{name: literal(value) for name, value in context.service.variables.items()}}
+    names = secret_keys.of_container(written, in_score.variables, parts_of(context).keys)
+    chosen = configuration.of_chosen(context, replace(source, variables={own: values[names[own]] for own in names}))
+    folders = [each["mountPath"] for each in written.get("volumeMounts", ()) if each["name"] in secrets]
+    files = {file.target for file in in_score.files if any(map(PurePosixPath(file.target).is_relative_to, folders))}
+    return replace(chosen, mounts=[*chosen.mounts, *(each for each in config.mounts if each["mountPath"] in files)])
 
 
 def _with_number(probe: Manifest, ports: Sequence[Manifest]) -> Manifest:
@@ -193,11 +228,13 @@ def _without_secrets(written: Mapping[str, Any]) -> list[Manifest]:
     return [each for each in written.get("env", ()) if not below(each, "valueFrom", "secretKeyRef")]
 
 
-def _variables(context: Context, written: Manifest, config: Configuration) -> list[Manifest]:
+def _variables(context: Context, written: Manifest, config: Configuration, instead: Configuration) -> list[Manifest]:
     """The variables of score.yaml and the inventory replace the team's, and these replace Slipway's own."""
     chosen = {*context.workload.main.variables, *context.service.variables}
     chosen |= {BINDING_VARIABLE} & {each["name"] for each in config.env}
-    theirs = [each for each in _without_secrets(written) if each["name"] not in chosen]
+    taken = chosen | {each["name"] for each in config.env}
+    theirs = [each for each in instead.env if each["name"] not in taken]
+    theirs += [each for each in _without_secrets(written) if each["name"] not in chosen]
     names = {each["name"] for each in theirs} | _names_from_maps(context, written)
     names |= {each["name"] for each in config.env if _is_of_exporter(each["name"]) and any(map(_is_of_exporter, names))}
     ours = [each for each in config.env if each["name"] in chosen or each["name"] not in names]

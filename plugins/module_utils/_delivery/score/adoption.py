@@ -162,7 +162,8 @@ def _amounts(written: Mapping[str, Any], kind: str) -> dict[str, str]:
 
 def _program(workload: Workload, found: Parts, owner: Found) -> Container:
     written = pods.program(owner, found.setting)
-    assert written is not None  # ensured by the selection
+    if written is None:
+        return container(workload, found, pods.leading(owner, found.setting))
     return replace(container(workload, found, written), variables=workload.main.variables, files=workload.main.files)
 
 
@@ -193,6 +194,8 @@ def _process(workload: Workload, found: Parts, name: str) -> Process:
         timeout=job.get("activeDeadlineSeconds", reading.RUN_SECONDS),
         retries=job.get("backoffLimit", 0),
         suspend=spec.get("suspend", False),
+        companion=found.companion(owner),
+        is_stateful=owner.kind == "StatefulSet",
     )
 
 

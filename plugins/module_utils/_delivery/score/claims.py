@@ -15,7 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID, share
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import quantity
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import processes, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, short_name
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.pod import VOLUME_SIZE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Resource, Workload
@@ -63,8 +64,36 @@ def assign(found: Sequence[Context], there: Existing) -> tuple[list[Context], li
         claim = _claim(name, label, group, (there or {}).get(name))
         for context, resource in group:
             made[context.name][resource.name] = claim
+    for context in found:
+        made[context.name] |= _of_stateful_sets(context)
     unknown = [_UNKNOWN.format(name) for name, group in users.items() if there is None and len(group) > 1]
     return [replace(context, claims=made[context.name]) if made[context.name] else context for context in found], [*sharing.warnings, *unknown]
+
+
+def template(context: Context, written: Mapping[str, Any]) -> Manifest:
+    """Create the specification of the claims for an item of a team's ``volumeClaimTemplates``."""
+    is_shared = "ReadWriteMany" in written["spec"].get("accessModes", ())
+    size = {"size": str(written["spec"]["resources"]["requests"]["storage"])}
+    resource = Resource(written["metadata"]["name"], "volume", "shared" if is_shared else None, None, size)
+    spec: Manifest = _claim("", "", [(context, resource)], None)["spec"]
+    return spec
+
+
+def _of_stateful_sets(service: Context) -> dict[str, Manifest]:
+    """Create the claims that the StatefulSets would create, so that they are saved, and can grow."""
+    made: dict[str, Manifest] = {}
+    if service.workload.adopted is None:
+        return made
+    for _, process in processes.each(service):
+        owner = service.workload.adopted.workloads[process.name]
+        for volume, written in pods.claim_templates(owner).items():
+            for name in (f"{volume}-{owner.name}-{number}" for number in range(process.replicas)):
+                if name in made or name in service.workload.resources:
+                    cause = f"{owner.file}: {owner.title} would get the claim {name}, but that name is taken"
+                    raise InvalidInput(f"{cause}; rename its volume", service=service.name)
+                metadata, spec = service.metadata(name), template(service, written)
+                made[name] = {"apiVersion": "v1", "kind": KIND, "metadata": metadata, "spec": spec}
+    return made
 
 
 def volumes(found: Sequence[Context]) -> list[dict[str, str]]:

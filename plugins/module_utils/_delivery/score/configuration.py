@@ -72,6 +72,12 @@ def inline_variables(context: Context, variables: Mapping[str, Template]) -> lis
     return _direct_variables({name: context.parts(template) for name, template in sorted(variables.items())})
 
 
+def of_chosen(context: Context, container: Container) -> Configuration:
+    """Create only the variables that a container names, without a ConfigMap, and the mounts that they need."""
+    variables = inline_variables(context, database_uri.completed(context, container, container.variables))
+    return Configuration([], variables, _binding_mounts(database_uri.used(context, container)), [], [])
+
+
 def binding_volumes(context: Context) -> list[Manifest]:
     """Create a volume for each binding. That of a resource from the inventory joins a ConfigMap and the Secrets of its secret outputs."""
     volumes: list[Manifest] = [

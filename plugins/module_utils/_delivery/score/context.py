@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import GRPC
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, INSTANCE, MANAGED, NAME, PART_OF, PROCESS
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPANION, COMPONENT, INSTANCE, MANAGED, NAME, PART_OF, PROCESS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference as ImageReference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Binding, Gateway, Image, Service, Settings, Telemetry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import Reference, Template, parse
@@ -130,7 +130,8 @@ class Context:
 
     def labels(self, component: str | None = None) -> dict[str, str]:
         """Kubernetes' recommended labels, without the version."""
-        return {**self.selector(component), MANAGED: "slipway", PART_OF: self.settings.part_of}
+        companion = {COMPANION: self.process.companion} if self.process and self.process.companion else {}
+        return {**self.selector(component), MANAGED: "slipway", PART_OF: self.settings.part_of, **companion}
 
     @property
     def origin(self) -> str:
@@ -394,7 +395,9 @@ class Context:
 
     @property
     def exclusive(self) -> bool:
-        """Whether the service has a volume that only one pod can use."""
+        """Whether the main pods have a volume that only one of them can use."""
+        if self.workload.adopted:
+            return bool(self.workload.adopted.exclusive_claims(self.workload.adopted.main))
         return any(resource.resource_class != "shared" for resource in self.persistent)
 
 

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Kind
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, INSTANCE, NAME, NAMESPACE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, INSIDE, INSTANCE, NAME, NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Manifest, digest
 
 _OF_ZTUNNEL = (15001, 15006, mesh.TUNNEL, 15053)
@@ -41,15 +41,30 @@ class Mesh:
 def enclose(manifests: Sequence[Manifest], namespace: str, wanted: Mesh) -> list[Manifest]:
     """Return the manifests with their pods in the mesh, and with its policies. Raise ``InvalidInput`` if a service has a port that the mesh needs."""
     found: list[Manifest] = []
+    linked = {parts.service_of(each) for each in manifests if _is_inside(each)}
     for manifest in map(copy.deepcopy, manifests):
         found.append(manifest)
-        if template := mesh.template(manifest):
+        calls_inside = manifest["kind"] == "Job" and parts.service_of(manifest) in linked
+        if template := manifest["spec"]["template"] if calls_inside else mesh.template(manifest):
             _check_ports(manifest, template)
             template["metadata"]["labels"] |= {} if wanted.mode == "disable" else {mesh.LABEL: mesh.AMBIENT}
+        elif _is_inside(manifest):
+            found.append(_own_pods(manifest, namespace))
         elif manifest["kind"] == "NetworkPolicy" and parts.service_of(manifest):
             found += _policies(manifest, namespace, wanted)
             _open_tunnel(manifest["spec"], namespace, wanted)
     return [*found, *mesh.gate(namespace, closed=wanted.mode == "strict")]
+
+
+def _is_inside(manifest: Manifest) -> bool:
+    return bool(manifest["kind"] == "NetworkPolicy" and manifest["metadata"].get("labels", {}).get(COMPONENT) == INSIDE)
+
+
+def _own_pods(network: Manifest, namespace: str) -> Manifest:
+    """Let the pods of a service reach each other at any port. They all have its account."""
+    source = {"serviceAccounts": [f"{namespace}/{parts.service_of(network)}"]}
+    spec = {"action": "ALLOW", "rules": [{"from": [{"source": source}]}], "selector": network["spec"]["podSelector"]}
+    return _made(mesh.AUTHORIZATION, network["metadata"]["name"], namespace, network["metadata"]["labels"], spec)
 
 
 def _check_ports(workload: Manifest, template: Manifest) -> None:

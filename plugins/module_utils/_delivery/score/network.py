@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import INSIDE, NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import aws_access, login, outside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, selector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Binding, Gateway
@@ -44,6 +44,13 @@ def of_process(context: Context, name: str) -> Manifest:
     ports = [_called(port, every) for port in sorted(every, key=lambda port: (port.target, port.protocol))]
     own = [{"ports": ports, "to": [{"podSelector": {"matchLabels": selector(context.name)}}]}] if ports else []
     return _policy(context, name, None, [], [*_egress(context, calls=True), *own])
+
+
+def inside(context: Context) -> Manifest:
+    """Let all pods of a service reach each other, at any port: the members of a cluster use some that no file lists."""
+    own = {"podSelector": {"matchLabels": selector(context.name, None)}}
+    policy = _policy(context, f"{context.name}.{INSIDE}", INSIDE, [{"from": [own]}], [{"to": [own]}])
+    return policy | {"spec": policy["spec"] | own}
 
 
 def of_smoke_tests(context: Context) -> list[Manifest]:

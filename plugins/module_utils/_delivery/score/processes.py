@@ -54,7 +54,7 @@ def _overrides(context: Context) -> dict[str, Mapping[str, Mapping[str, Any]]]:
 
 def _amounts(context: Context, process: Process, given: Mapping[str, Mapping[str, Any]]) -> tuple[dict[str, str], dict[str, str]]:
     """Return requests and limits: those of the main container here, then the process's own, then the inventory's. A request raises an earlier limit."""
-    main = _as_here(context, context.workload.main)
+    main = process.container if process.companion else _as_here(context, context.workload.main)
     requests, limits = dict(main.requests), dict(main.limits)
     for asked, most in ((process.container.requests, process.container.limits), (given.get("requests", {}), given.get("limits", {}))):
         requests |= {name: str(text) for name, text in asked.items()}
@@ -73,7 +73,8 @@ def manifests(service: Context) -> Iterator[Manifest]:
         name = f"{context.name}-{process.name}"
         configurations = {container.name: configuration.of(context, container) for container in context.workload.containers}
         yield network.of_process(context, name)
-        yield from (item | {"metadata": service.metadata(item["metadata"]["name"])} for one in configurations.values() for item in one.config_maps)
+        maps = [] if process.companion else [item for one in configurations.values() for item in one.config_maps]
+        yield from (item | {"metadata": service.metadata(item["metadata"]["name"])} for item in maps)
         yield (_cron_job if process.schedule else _deployment)(context, process, name, configurations)
         if budget := scaling.disruption_budget(context, name, process.replicas):
             yield budget
@@ -130,7 +131,8 @@ def describe(service: Context) -> dict[str, dict[str, Any]]:
     found: dict[str, dict[str, Any]] = {"processes": {}, "cron": {}}
     for context, one in each(service):
         own = {"schedule": one.schedule, "time_zone": one.time_zone, "suspend": one.suspend} if one.schedule else {"replicas": one.replicas}
-        found[one.key][one.name] = {**own, "requests": pod.requests(context)}
+        stateful = {"stateful": True} if one.is_stateful else {}
+        found[one.key][one.name] = {**own, **stateful, "requests": pod.requests(context)}
     return found
 
 

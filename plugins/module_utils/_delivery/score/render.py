@@ -115,6 +115,7 @@ def render(context: Context) -> list[Manifest]:
         *network.policies(context),
         *config_maps,
         *(context.claims[resource.name] for resource in context.persistent),
+        *(claim for name, claim in context.claims.items() if name not in context.workload.resources),
         *(item for item in optional if item is not None),
         *routing.routes(context),
     ]

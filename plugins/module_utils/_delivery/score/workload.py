@@ -153,6 +153,9 @@ class Process:
     timeout: int
     retries: int
     suspend: bool
+    companion: str = ""
+    """The value of the label ``COMPANION``, if ``container`` has another image than the service."""
+    is_stateful: bool = False
 
     @property
     def key(self) -> str:

@@ -107,6 +107,7 @@ class Trial:
     def _plain_sight(self, pod: Object, container: str, is_blamed: bool) -> Sight:
         service = parts.service_of(pod)
         is_copy = labels.of(pod).get(labels.COMPONENT) not in _SERVING and container == pod["spec"]["containers"][0]["name"]
+        is_copy &= not parts.is_companion(pod)
         sight = Sight(pod, container, (is_copy and self._main(service)) or container, self.manifests, is_blamed=is_blamed)
         log = self._attempt(service, "its log", partial(self._log, pod, container))
         return replace(sight, log=log or (), variables=_variables(sight.spec, self.manifests))

@@ -95,7 +95,7 @@ def _reader() -> dict[str, Any]:
 
 def _approver() -> dict[str, Any]:
     """Plans are among the ConfigMaps, and the rest tells what runs. Logs may have the data of users."""
-    workloads = (["apps"], ["deployments"], _READ), (["batch"], ["cronjobs", "jobs"], _READ)
+    workloads = (["apps"], ["deployments", "statefulsets"], _READ), (["batch"], ["cronjobs", "jobs"], _READ)
     return _role("slipway:approver", ([""], ["configmaps", "pods"], _READ), *workloads)
 
 

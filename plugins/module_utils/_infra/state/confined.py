@@ -30,7 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.owne
 OF_DEVELOPERS = frozenset(
     (
         *("ConfigMap", "PersistentVolumeClaim", "Service", "ServiceAccount"),
-        *("Deployment.apps", "CronJob.batch", "Job.batch"),
+        *("Deployment.apps", "StatefulSet.apps", "CronJob.batch", "Job.batch"),
         *("HorizontalPodAutoscaler.autoscaling", "PodDisruptionBudget.policy", "NetworkPolicy.networking.k8s.io"),
         *("HTTPRoute.gateway.networking.k8s.io", "ListenerRuleConfiguration.gateway.k8s.aws"),
         "Route.route.openshift.io",
@@ -39,7 +39,7 @@ OF_DEVELOPERS = frozenset(
 """The kinds that Slipway makes for services, and that a developer may write."""
 _GUARDED = (BY_NAME["LimitRange"], BY_NAME["ResourceQuota"], mesh.AUTHENTICATION, mesh.AUTHORIZATION)
 """The other kinds that it makes in their namespace."""
-_SERVING = ("CronJob", "Deployment", "HTTPRoute", "Route", "Service")
+_SERVING = ("CronJob", "Deployment", "HTTPRoute", "Route", "Service", "StatefulSet")
 
 
 @dataclass(frozen=True)
@@ -53,7 +53,7 @@ class LeftOut:
         return printable(str(self.key))[:120] if self.key else "an object without a valid kind, name or labels"
 
     def may_replace(self, pruned: Collection[tuple[str, str]]) -> bool:
-        """``pruned``: kinds and names. An unusual object, such as a StatefulSet or a List, may stand for any."""
+        """``pruned``: kinds and names. An unusual object, such as a DaemonSet or a List, may stand for any."""
         if self.key and (self.key.kind, self.key.name) in pruned:
             return True
         return not self.is_usual and any(kind in _SERVING for kind, _ in pruned)

@@ -27,6 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
     HTTP_ROUTE,
     NETWORK_POLICY,
     POD,
+    STATEFUL_SET,
     Kind,
     Object,
     pod_of,
@@ -34,7 +35,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
-_LIVE = (DEPLOYMENT, CRON_JOB, POD, CONFIG_MAP, NETWORK_POLICY, HTTP_ROUTE)
+_LIVE = (DEPLOYMENT, STATEFUL_SET, CRON_JOB, POD, CONFIG_MAP, NETWORK_POLICY, HTTP_ROUTE)
 
 
 @dataclass(frozen=True)

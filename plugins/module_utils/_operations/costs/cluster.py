@@ -109,6 +109,7 @@ def read(client: Client, namespace: str, now: datetime) -> Cluster:
 
     pods, jobs, scalers = own("Pod"), own("Job"), own("HorizontalPodAutoscaler", "")
     deployments = primaries.serving(own("Deployment"), primaries.lookup(client, namespace))
+    deployments += own("StatefulSet")
     found = [_deployment(each, pods, scalers) for each in deployments] + [_cron_job(each, pods, jobs, now) for each in own("CronJob")]
     workloads = tuple(
         sorted((each for each in found if each.component in _COMPONENTS), key=lambda one: (one.service, _COMPONENTS.index(one.component), one.name))

@@ -142,7 +142,7 @@ def _service(name: str, value: Any) -> Service:
         replicas=value["replicas"],
         objectives=value["objectives"],
         addresses=tuple(route.get("host", "") + route.get("path", "/") for route in value["routes"]),
-        processes={process: about["replicas"] for process, about in value.get("processes", {}).items()},
+        processes=_deployments(value.get("processes", {})),
         jobs=tuple(value.get("cron", ())),
     )
 
@@ -176,3 +176,8 @@ def _name(where: str, value: Any) -> str:
     if not isinstance(value, str) or not LABEL.fullmatch(value):
         raise InvalidInput(f"{where}: `{value}` is not the name of a Kubernetes object: use a-z, 0-9 and -")
     return value
+
+
+def _deployments(processes: Mapping[str, Mapping[str, Any]]) -> dict[str, int]:
+    """The start page has no figures of StatefulSets, and would miss them."""
+    return {name: about["replicas"] for name, about in processes.items() if not about.get("stateful")}

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import time
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, EVENT, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, EVENT, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import ended_by_startup_probe, identity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject, pods_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import health, running
@@ -65,7 +65,9 @@ def check(
 
 
 def _workloads(cluster: Cluster, subject: Subject) -> list[Object]:
-    own = cluster.client.find(DEPLOYMENT, subject.namespace, f"{labels.NAME}={subject.service},{labels.PROCESS}")
+    selector = f"{labels.NAME}={subject.service},{labels.PROCESS}"
+    found = (cluster.client.find(kind, subject.namespace, selector) for kind in (DEPLOYMENT, STATEFUL_SET))
+    own = [each for listed in found for each in listed]
     return [subject.deployment, *own]
 
 

@@ -268,9 +268,9 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
         found = list(logs.sources(pods))
         if not reader.past(found, gone if (since or not found) and lines != 0 else None) and lines != 0 and reader.whole:
             if wanted.process and not found:
-                known = {
-                    labels.process(labels.of(each)) for kind in ("deployments", "cronjobs") for each in place.kubectl.items(kind, labels.selector(service))
-                }
+                kinds = ("deployments", "statefulsets", "cronjobs")
+                listed = (each for kind in kinds for each in place.kubectl.items(kind, labels.selector(service)))
+                known = {labels.process(labels.of(each)) for each in listed}
                 one_of("process", wanted.process, {*known, *labels.COMPONENTS})
             say("there are no lines" + ("" if since or not found else "; --since 1d adds those of pods that are gone"))
         if "follow" in options:
@@ -322,9 +322,10 @@ def _run(place: EnvironmentSession, line: Line) -> int:
 
 
 def _restart(place: EnvironmentSession, line: Line) -> int:
-    found = place.kubectl.workloads(place.service(line.service), ["deployments"])
-    chosen = [found[one_of("process", line.options["process"], found)]] if "process" in line.options else found.values()
-    names = [f"deployment/{each['metadata']['name']}" for each in chosen]
+    found = place.kubectl.workloads(place.service(line.service), ["deployments", "statefulsets"])
+    own = [each for each in found.values() if labels.COMPANION not in labels.of(each)]
+    chosen = [found[one_of("process", line.options["process"], found)]] if "process" in line.options else own
+    names = [f"{each.get('kind', 'Deployment').lower()}/{each['metadata']['name']}" for each in chosen]
     failed = programs.status_of(place.kubectl.argv("rollout", "restart", *names))
     if failed and (refusal := place.kubectl.refusal("patch", "deployments", "apps")):
         say(refusal)

@@ -92,10 +92,28 @@ def web_processes(deployments: Sequence[Object]) -> dict[str, Object]:
 
 
 def with_servers(client: Client, services: Sequence[Original], settings: Settings) -> Released:
-    """Add the live servers that the bindings among these settings name."""
+    """Add the live servers that the bindings among these settings name, and those that the services bring along."""
     hosts = {host for each in settings.values() if (host := host_of(each))}
     servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
+    services, companions = _with_companions(client, services)
+    servers |= {each.twin: each for each in companions}
     return Released(services, servers, {**settings, **settings_of(client, list(servers.values()))})
+
+
+def _with_companions(client: Client, services: Sequence[Original]) -> tuple[list[Original], list[Original]]:
+    """Return the services with the names by which their own pods call them, and the companions that have a Service."""
+    named, companions = [], []
+    for service in services:
+        own = labels.selector(service.name)
+        inside = client.find(SERVICE, service.namespace, f"{own},{labels.COMPONENT}={labels.INSIDE}")
+        of_main = [each for each in inside if each["spec"]["selector"].get(labels.COMPONENT) == "service"]
+        named.append(replace(service, aliases=tuple(each["metadata"]["name"] for each in of_main)))
+        kinds = (DEPLOYMENT, STATEFUL_SET) if inside else ()
+        for workload in needs.live(client, service.namespace, kinds, f"{own},{labels.COMPANION}"):
+            pod = labels.of(labels.template(workload)) | {labels.POD_NAME: f"{workload['metadata']['name']}-0"}
+            leading = [each for each in inside if selects({"matchLabels": each["spec"]["selector"]}, pod)]
+            companions += [twins.of_companion(workload, leading)] if leading else []
+    return named, companions
 
 
 def with_callees(wanted: Collection[str], policies: Sequence[Object], available: Collection[str]) -> list[str]:
@@ -166,7 +184,8 @@ def settings_of(client: Client, originals: Sequence[Original]) -> Settings:
 
 def unsaved(client: Client, namespace: str, saved: Saved) -> list[str]:
     """Return the Secrets that running services read from the secret store, and that the backups lack or have with other values."""
-    used = needs.Needs(tuple(needs.live(client, namespace, (DEPLOYMENT, CRON_JOB), labels.selector("")))).secrets
+    workloads = needs.live(client, namespace, (DEPLOYMENT, STATEFUL_SET, CRON_JOB), labels.selector(""))
+    used = needs.Needs(tuple(workloads)).secrets
     live = {each["metadata"]["name"]: _decoded(each) for each in client.find(SECRET, namespace, NAME)}
     return sorted(name for name in used & live.keys() if saved.get((namespace, name)) != live[name])
 
@@ -226,7 +245,8 @@ def connect(
         return twins.pod(original, _claims(original, copies), addresses, fence, lifetime)
 
     if absent := [server for server in servers if not box.client.get(POD, box.namespace, server.twin)]:
-        box.run([twin_of(server, _SERVER_SECONDS) for server in absent], seconds)
+        box.client.map(box.put, [twin_of(server, _SERVER_SECONDS) for server in absent if not server.is_awaited])
+        box.run([twin_of(server, _SERVER_SECONDS) for server in absent if server.is_awaited], seconds)
     return twin_of
 
 

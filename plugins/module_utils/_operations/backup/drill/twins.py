@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, SERVICE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER, RESTRICTED_POD
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import last_end
@@ -49,6 +50,7 @@ class Original:
     """A live workload. ``name``: that of its Service, if it has ``ports``. ``spec``: of its pods.
 
     ``is_planned``: it is as a plan would leave it. Its twin has another name, so that both versions can run.
+    ``aliases``: its further names in its namespace. ``is_awaited``: as a server, it is ready before the services start.
     """
 
     namespace: str
@@ -56,6 +58,8 @@ class Original:
     spec: Object
     ports: Sequence[Object] = ()
     is_planned: bool = False
+    aliases: Sequence[str] = ()
+    is_awaited: bool = True
 
     @property
     def twin(self) -> str:
@@ -88,8 +92,29 @@ class Original:
 
     def hosts(self, short: bool) -> list[str]:
         """Return the names by which pods call it. ``short``: also the one for pods of its own namespace."""
-        full = f"{self.name}.{self.namespace}"
-        return [f"{full}.svc.cluster.local", f"{full}.svc", full, *([self.name] if short else [])]
+        ends = [f".{self.namespace}{end}" for end in (".svc.cluster.local", ".svc", "")]
+        full = [name + end for name in (self.name, *self.aliases) for end in ends]
+        return [*full, *self.aliases, *([self.name] if short else [])]
+
+
+def of_companion(workload: Object, services: Sequence[Object]) -> Original:
+    """Describe the first pod of a workload that a service brings along. ``services``: those that lead to it."""
+    name, spec = workload["metadata"]["name"], workload["spec"]["template"]["spec"]
+    volumes = [each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates") or ()]
+    claims = [{"name": each, "persistentVolumeClaim": {"claimName": f"{each}-{name}-0"}} for each in volumes]
+    listed = [port for each in spec["containers"] for port in each.get("ports") or ()]
+    listed = [{"port": port["containerPort"], "protocol": port.get("protocol", "TCP")} for port in listed]
+    listed += [port for each in services for port in each["spec"].get("ports") or ()]
+    named = [port | {"name": f"{port['protocol'].lower()}-{port['port']}"} for port in listed]
+    names = [each["metadata"]["name"] for each in services]
+    return Original(
+        workload["metadata"]["namespace"],
+        f"{name}-0",
+        spec | {"volumes": [*(spec.get("volumes") or ()), *claims]},
+        list({port["name"]: port for port in named}.values()),
+        aliases=[*names, *(f"{name}-0.{each}" for each in names)],
+        is_awaited=labels.of(workload)[labels.COMPANION] == labels.WITH_DATA,
+    )
 
 
 def renamed(namespace: str, name: str) -> str:

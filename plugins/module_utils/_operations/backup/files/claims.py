@@ -32,7 +32,6 @@ COPY = "slipway.platform/copy"
 """Label of a claim that holds a restored copy, or the old data."""
 
 _WORKLOADS = (DEPLOYMENT, STATEFUL_SET, DAEMON_SET, CRON_JOB)
-_POD_NAME = "statefulset.kubernetes.io/pod-name"
 _OF_THE_CLUSTER = re.compile(r"(pv|volume|volume\.beta|kubectl)\.kubernetes\.io/.*|slipway\.platform/swapped")
 _PASSING = re.compile(r".*(hash|uid|job-name|version|generation)|helm\.sh/chart")
 
@@ -75,7 +74,7 @@ def _user(workload: Object, claim: str) -> Iterator[User]:
             yield User(workload, selector, template["spec"], volume["name"])
     for volume in (each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates") or ()):
         if re.fullmatch(rf"{re.escape(volume)}-{re.escape(name)}-[0-9]+", claim):
-            yield User(workload, {_POD_NAME: claim.removeprefix(f"{volume}-")}, template["spec"], volume)
+            yield User(workload, {labels.POD_NAME: claim.removeprefix(f"{volume}-")}, template["spec"], volume)
 
 
 def shape(claim: Object) -> Object:

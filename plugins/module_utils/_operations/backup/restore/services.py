@@ -11,12 +11,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, DEPLOYMENT, POD, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CRON_JOB, DEPLOYMENT, POD, STATEFUL_SET, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 
 _SECONDS, _POLL_SECONDS = 300.0, 0.5
 _ALIVE = "status.phase!=Succeeded,status.phase!=Failed"
+_LASTING = (DEPLOYMENT, STATEFUL_SET)
 _SERVING = ("service", labels.NEXT, "process")
 
 
@@ -30,13 +31,13 @@ class Services:
 
     def running(self, names: Collection[str]) -> dict[str, int]:
         """Return the workloads of these services, without those that somebody has stopped."""
-        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self._of(names, DEPLOYMENT)}
+        found = {_title(each): each["spec"].get("replicas", 1) for kind in _LASTING for each in self._of(names, kind)}
         found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self._of(names, CRON_JOB)}
         return {workload: pods for workload, pods in found.items() if pods}
 
     def replacing(self, names: Collection[str]) -> set[str]:
         """Return those of these services that still have a pod of another version than they are to run."""
-        wanted = {_image(each["spec"]["template"]) for each in self._of(names, DEPLOYMENT)}
+        wanted = {_image(each["spec"]["template"]) for kind in _LASTING for each in self._of(names, kind)}
         pods = [pod for pod in self._of(names, POD, _ALIVE) if labels.of(pod).get(labels.COMPONENT) in _SERVING]
         return {service_of(pod) for pod in pods if _image(pod) not in wanted}
 
@@ -52,7 +53,7 @@ class Services:
 
     def remove(self, names: Collection[str]) -> None:
         """Delete the workloads of these services, which the next release creates again. Return when no pod of them runs."""
-        for kind in (DEPLOYMENT, CRON_JOB):
+        for kind in (*_LASTING, CRON_JOB):
             for each in self._of(names, kind):
                 self.client.delete(kind, self.namespace, _name(each))
         self.stop(names, {})
@@ -62,7 +63,7 @@ class Services:
 
     def wait(self, workloads: Collection[str]) -> None:
         """Raise ``NotReady`` with the cause if a workload does not start."""
-        found = [each for each in self._find(DEPLOYMENT) if f"Deployment/{_name(each)}" in workloads]
+        found = [each for kind in _LASTING for each in self._find(kind) if _title(each) in workloads]
         wait.ready_within(self.client, _SECONDS, found, OURS, self.progress)
 
     def _of(self, names: Collection[str], kind: Kind, fields: str = "") -> list[Object]:
@@ -77,8 +78,8 @@ class Services:
             kind, name = workload.split("/")
             if kind == CRON_JOB.kind and self.client.get(CRON_JOB, self.namespace, name):
                 self.client.merge(CRON_JOB, self.namespace, name, {"spec": {"suspend": None if pods else True}})
-            elif kind == DEPLOYMENT.kind and self.client.get(DEPLOYMENT, self.namespace, name):
-                self.client.merge(DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
+            elif BY_NAME[kind] in _LASTING and self.client.get(BY_NAME[kind], self.namespace, name):
+                self.client.merge(BY_NAME[kind], self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
 
 
 def _image(pod: Object) -> str:
@@ -87,3 +88,7 @@ def _image(pod: Object) -> str:
 
 def _name(found: Object) -> str:
     return str(found["metadata"]["name"])
+
+
+def _title(workload: Object) -> str:
+    return f"{workload['kind']}/{_name(workload)}"

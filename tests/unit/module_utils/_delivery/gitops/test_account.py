@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import is_companion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account, sync
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
@@ -22,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.task import manifest_tree
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
-from support import generated, kube_api, pulling, score
+from support import generated, kube_api, own_manifests, pulling, score
 from support.repository import Repository
 from support.tree import CHECKOUT
 from support.waiting import until
@@ -57,7 +58,7 @@ def rendered(items, **more):
 
 @pytest.fixture(scope="module")
 def releases(tmp_path_factory):
-    """Options of manifest_tree: a canary in the mesh, a service on OpenShift, and generated services."""
+    """Options of manifest_tree: a canary in the mesh, OpenShift, a StatefulSet, and generated services."""
     folder = tmp_path_factory.mktemp("services")
     nightly = {"report": {"args": ["report"], "schedule": "0 3 * * *"}}
     items = [service(folder, "shop", rollout={"strategy": "canary"}, cron=nightly, migrate={"args": ["up"]})]
@@ -66,6 +67,9 @@ def releases(tmp_path_factory):
     found = [canary | {"definitions": rendered(items, mesh={"mode": "strict"})}]
     items = [service(folder, "shop")]
     found.append({"definitions": rendered(items, gateway=score.GATEWAY | {"provider": "openshift"})})
+    with_database = own_manifests.database({"image": f"mongo@{score.DIGEST}"})
+    items = [own_manifests.service(folder / "own", [own_manifests.deployment(), *with_database])]
+    found.append({"definitions": rendered(items)})
     for seed in range(16):
         if manifests := [each for each in generated.manifests(seed, folder) if each["kind"] != "Secret"]:
             meshed = mesh.enclose(manifests, SHOP, mesh.Mesh("permissive", {})) if seed % 2 else manifests
@@ -148,7 +152,8 @@ def test_a_teams_project_of_argo_cd_keeps_its_single_application(tmp_path, relea
 
 def test_no_kustomization_of_an_earlier_repository_loses_an_object_in_any_order(tmp_path, releases):
     """Flux prunes what a Kustomization no longer builds. Its old or new spec may meet any mixture of the folders."""
-    for number, release in enumerate(releases):
+    possible = [each for each in releases if not any(map(is_companion, each["definitions"]))]  # in that layout
+    for number, release in enumerate(possible):
         root, said = tmp_path / str(number), []
         write(root, "flux", release)
         pulling.rewind(root, "stage")

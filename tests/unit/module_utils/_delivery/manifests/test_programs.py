@@ -121,13 +121,13 @@ def test_tests_are_dropped_and_other_hooks_and_definitions_refused(tmp_path: Pat
         job = thing("Job", name, "batch/v1", spec={"template": deployment()["spec"]["template"]})
         return job | {"metadata": {"name": name, "annotations": {"helm.sh/hook": name}}}
 
-    item = chart(
-        tmp_path,
-        {"hooks.yaml": [hook(name) for name in ("test", "pre-upgrade", "pre-install", "post-upgrade")]},
-    )
+    hooks = [hook(name) for name in ("test", "pre-upgrade", "pre-install", "post-upgrade", "pre-upgrade")]
+    hooks[-1]["metadata"]["name"] = "second"
+    item = chart(tmp_path, {"hooks.yaml": hooks})
     put(tmp_path, {"chart/crds/a.yaml": [thing("CustomResourceDefinition", "a")]})
     said = refusal(item)
-    assert said.startswith("3 problems")
+    assert said.startswith("4 problems")
+    assert "Job/pre-install" in said
     assert all(text in said for text in ("Job/post-upgrade", "a single migration", "CustomResourceDefinition/a"))
 
 

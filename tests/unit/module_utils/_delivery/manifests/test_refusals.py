@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
 from support import score
-from support.own_manifests import IMAGE, check, deployment, put, refusal, render, service, thing
+from support.own_manifests import IMAGE, check, database, deployment, put, refusal, render, service, thing
 
 UNSAFE_PODS = [
     {"hostNetwork": True},
@@ -51,7 +51,7 @@ KINDS = [
     "CustomResourceDefinition",
     "Namespace",
     "NetworkPolicy",
-    "StatefulSet",
+    "DaemonSet",
     "Pod",
     "Widget",
 ]
@@ -62,7 +62,8 @@ def test_each_fault_has_its_line_in_one_list(tmp_path: Path) -> None:
     workers += [deployment(f"container{number}", each) for number, each in enumerate(UNSAFE_CONTAINERS)]
     exposed = thing("Service", "open", spec={"type": "NodePort", "selector": {"app": "shop"}})
     job = thing("Job", "seed", "batch/v1", spec={"template": deployment()["spec"]["template"]})
-    wrong = [*workers, *(thing(kind, "one") for kind in KINDS), exposed, job, deployment("cache", {"image": "redis:7"})]
+    wrong = [*workers, *(thing(kind, "one") for kind in KINDS), exposed, job]
+    wrong.append(database(updateStrategy={"type": "OnDelete"})[0])
     wrong.append(thing("ConfigMap", "unused"))
     second = service(tmp_path / "b", [deployment(pod={"hostPID": True})], name="second")
     with pytest.raises(InvalidInput) as raised:
@@ -236,6 +237,7 @@ def sample() -> list[Any]:
     job = {"schedule": "0 3 * * *", "jobTemplate": {"spec": {"template": deployment("tidy")["spec"]["template"]}}}
     return [
         web,
+        *database({"image": f"mongo@{score.DIGEST}", "envFrom": [{"configMapRef": {"name": "settings"}}]}),
         thing("CronJob", "tidy", "batch/v1", spec=job),
         thing("ConfigMap", "settings", data={"A": "1"}),
         thing("Service", "shop", spec={"selector": {"app": "shop"}, "ports": [{"port": 80, "targetPort": "http"}]}),
