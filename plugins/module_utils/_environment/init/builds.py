@@ -76,14 +76,12 @@ def _dockerfile(project: Project, image: str, others: Sequence[str]) -> str:
 
 
 def _meant(project: Project, image: str, default: str = "") -> list[str]:
-    """Return the Dockerfiles that the team's own files tie to an image. A build that is pushed outranks a name."""
-    files = _candidates(project.folder)
-    built = [(file, passage) for file, passage in automation.builds(project.folder) if file in files]
-    naming = [(file, passage) for file, passage in built if images.is_named_in(image, passage)]
-    pushed = [file for file, passage in naming if automation.pushes(passage)]
-    if default in preferred.DOCKERFILES and not pushed:
-        return [default]
-    tied = pushed or [*filter(None, [default]), *(file for file, _ in naming)]
+    """Return the Dockerfiles that the team's own files tie to an image. Only a pushed build outranks ``default``."""
+    files, built = _candidates(project.folder), automation.builds(project.folder)
+    naming = [(file, passage) for file, passage in built if file in files and images.is_named_in(image, passage)]
+    tied = [file for file, _ in naming]
+    if default and not any(automation.pushes(passage) for _, passage in naming):
+        tied = [default] if default in preferred.DOCKERFILES else [default, *tied]
     return list(dict.fromkeys(tied or (file for file in files if _is_named_like(file, image))))
 
 

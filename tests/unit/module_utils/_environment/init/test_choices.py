@@ -62,6 +62,10 @@ def composed(**build):
         ({}, ["Dockerfile.alpine", "dev/build/Dockerfile"]),
         (pipeline(file="./dev/build/Dockerfile"), ["dev/build/Dockerfile"]),
         (pipeline(file="Dockerfile.alpine", tags="acme/shop-base"), ["Dockerfile.alpine", "dev/build/Dockerfile"]),
+        (
+            pipeline(file="dev/build/Dockerfile") | composed(dockerfile="Dockerfile.alpine"),
+            ["Dockerfile.alpine", "dev/build/Dockerfile"],
+        ),
         (composed(dockerfile="Dockerfile.${OS:-alpine}"), ["Dockerfile.alpine"]),
         ({"Makefile": f"image:\n\tdocker build -t {IMAGE} \\\n -f Dockerfile.alpine .\n"}, ["Dockerfile.alpine"]),
         (pipeline(file="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
