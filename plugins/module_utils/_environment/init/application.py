@@ -70,15 +70,15 @@ _FOR_A_SERVER = {
 def describe(project: Project) -> list[Draft]:
     """Manifests describe production, so they come first, unless an option names a part of another file."""
     choices, folder = project.choices, project.folder
-    names_others = choices.file or choices.profile or choices.keep or choices.skip
     names_manifests = choices.manifests not in ("", NONE) or choices.values or choices.image or choices.main
-    is_declined = names_others or choices.manifests == NONE
+    is_declined = choices.file or choices.profile or choices.manifests == NONE
     if names_manifests and is_declined:
-        others = "--manifests none, --file, --profile, --keep or --skip"
+        others = "--manifests none, --file or --profile"
         raise InvalidInput(f"--manifests PATH, --values, --image and --main do not go with {others}; choose one side")
     name = choices.name or label(folder.root.name)
     project.hidden.public |= {name, folder.root.name}
-    is_composed = compose.usual(folder) and not (builds.usual(project) or Source(folder, ".").language)
+    is_built = builds.usual(project) or Source(folder, ".").language
+    is_composed = choices.keep or choices.skip or (compose.usual(folder) and not is_built)
     draft = None if is_declined or (is_composed and not names_manifests) else own_manifests.describe(project, name)
     if names_manifests and not draft:
         raise InvalidInput("--image and --main choose in your manifests, but init has found none; add --manifests PATH")

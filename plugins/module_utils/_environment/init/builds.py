@@ -46,6 +46,10 @@ def require_a_program(project: Project, own_images: Sequence[str]) -> None:
         project.choose(doubt, {_command(project, file, own_images): file for file in files}, is_sure=False)
 
 
+def has_one(project: Project, image: str) -> bool:
+    return bool(_meant(project, image))
+
+
 def name_unused(project: Project, matters: bool) -> None:
     unused = [file for file in project.folder.of_operations if DOCKERFILE.fullmatch(file) and file not in project.used]
     project.pass_over(unused, "is not built", "--dockerfile FILE", matters)
@@ -82,7 +86,7 @@ def _meant(project: Project, image: str, default: str = "") -> list[str]:
     tied = [file for file, _ in naming]
     if default and not any(automation.pushes(passage) for _, passage in naming):
         tied = [default] if default in preferred.DOCKERFILES else [default, *tied]
-    return list(dict.fromkeys(tied or (file for file in files if _is_named_like(file, image))))
+    return sorted(set(tied)) or [file for file in files if _is_named_like(file, image)]
 
 
 def _is_named_like(file: str, image: str) -> bool:

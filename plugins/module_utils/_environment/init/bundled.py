@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import base64
-import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
@@ -18,57 +17,70 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.s
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, images, variables
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft, Server
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.leftovers import as_a_host
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import mark
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.rendered import NAMESPACE, Rendered
+
+_Origins = dict[str, tuple[str, str] | None]
+"""The Secret and the key of each variable."""
 
 
 def server_in(workload: Found) -> images.Known | None:
     """Return the server that a workload runs. A Job with such an image is only its client."""
     known = (images.known(str(each.get("image"))) for each in items(pods.spec(workload), "containers")[:1])
-    lasts = workload.kind in ("Deployment", "StatefulSet")
-    return next((each for each in known if lasts and each.kind == images.RESOURCE), None)
+    return next((each for each in known if workload.kind in pods.LASTING and each.kind == images.RESOURCE), None)
 
 
-def replace_servers(draft: Draft, rendered: Rendered, omitted: Sequence[Found], kept: Sequence[Found]) -> None:
-    """Beside other programs, a server may be theirs alone. Then it becomes a resource only by a sign of its use."""
-    others = [each for each in omitted if each.kind in ("Deployment", "StatefulSet") and not server_in(each)]
-    for workload in omitted:
-        if not (known := server_in(workload)):
+def replace_servers(draft: Draft, rendered: Rendered, workloads: Sequence[Found], is_shared: bool) -> list[Found]:
+    """Return the servers to omit. ``is_shared``: other services may use them, so each needs a sign of its use."""
+    servers = {workload.title: known for workload in workloads if (known := server_in(workload))}
+    own = [each for each in workloads if rendered.is_ours(each)]
+    others = [each for each in workloads if each.title not in servers and each not in own]
+    omitted = []
+    for known in dict.fromkeys(servers.values()):
+        alike = [each for each in workloads if servers.get(each.title) == known]
+        first, hosts = alike[0], {host for each in alike for host in _hosts(each, rendered)}
+        if any(each.name in draft.project.choices.keep for each in alike):
             continue
-        if others and not _is_used(draft, workload, known, rendered, kept):
-            why = f"is omitted, and nothing shows that {draft.name} uses it"
+        if users := [each.name for each in others if _names(hosts, each, rendered)]:
+            why = f"stays, because score.yaml can't lead {', '.join(users)} to Slipway's {known.type}"
+            draft.ask(first.file, first.title, why, f"to get that, {draft.project.for_workloads('skip', *users)}")
+            continue
+        omitted += alike
+        in_source = draft.source.needs(connections.KINDS[known.type].drivers)
+        in_source = in_source or bool(draft.source.file_with(as_a_host(hosts).pattern))
+        if is_shared and not (in_source or any(_names(hosts, each, rendered) for each in own)):
             line = f"if it does, resources.NAME: {{type: {known.type}}}, and its address in a variable"
-            draft.note(workload.file, workload.title, why, line)
+            draft.note(first.file, first.title, f"is omitted, and nothing shows that {draft.name} uses it", line)
             continue
-        _offer(draft, workload, known, rendered)
-        if others:
+        for workload in alike:
+            _offer(draft, workload, known, hosts)
+        if is_shared:
             why = f"becomes a resource of {draft.name} alone, but the other programs may need the same data"
-            draft.ask(workload.file, workload.title, why, "the same `id` in that resource of each score.yaml")
+            draft.ask(first.file, first.title, why, "the same `id` in that resource of each score.yaml")
+    return omitted
 
 
-def _services(workload: Found, rendered: Rendered) -> list[Found]:
-    return [found for found in rendered.of_kind("Service") if pods.belongs(found, workload)]
-
-
-def _is_used(draft: Draft, server: Found, known: images.Known, rendered: Rendered, kept: Sequence[Found]) -> bool:
-    """Tell whether the service's settings or its source name the server's host, or the source has its driver."""
-    names = "|".join(re.escape(found.name) for found in (*_services(server, rendered), server))
-    host = rf"""(?:["'@=]|//|: )(?:{names})(?:["':;/.]|\\n)"""
-    containers = [container for workload in kept for container in pods.containers(pods.spec(workload))]
-    values = [environment(container, rendered, "")[0] for container in containers]
-    commands = [container.get(key) for container in containers for key in ("command", "args")]
-    maps = [each for each in rendered.of_kind("ConfigMap") if any(pods.belongs(each, workload) for workload in kept)]
-    settings = repr([values, commands, [below(each.body, "data") for each in maps]])
-    has_driver = draft.source.needs(connections.KINDS[known.type].drivers)
-    return bool(has_driver or re.compile(host).search(settings) or draft.source.file_with(host))
-
-
-def _offer(draft: Draft, workload: Found, known: images.Known, rendered: Rendered) -> None:
-    """Declare a resource in place of a workload. Replicas of a server share one."""
-    services = _services(workload, rendered)
+def _hosts(workload: Found, rendered: Rendered) -> set[str]:
+    services = [found for found in rendered.of_kind("Service") if pods.belongs(found, workload)]
+    names = [found.name for found in (*services, workload)]
+    names += [f"{workload.name}-0.{found.name}" for found in services if workload.kind == "StatefulSet"]
     spaces = {NAMESPACE, "default", str(workload.body["metadata"].get("namespace", NAMESPACE))}
     ends = ["", *(f".{space}{end}" for space in spaces for end in ("", ".svc", ".svc.cluster.local"))]
-    hosts = {f"{found.name}{end}" for found in (*services, workload) for end in ends}
+    return {name + end for name in names for end in ends}
+
+
+def _names(hosts: set[str], workload: Found, rendered: Rendered) -> bool:
+    """Tell whether the variables, commands or ConfigMaps of a workload have one of these hosts."""
+    containers = pods.containers(pods.spec(workload))
+    values = [list(environment(container, rendered, "")[0].values()) for container in containers]
+    commands = [container.get(key) for container in containers for key in ("command", "args")]
+    maps = [below(each.body, "data") for each in rendered.of_kind("ConfigMap") if pods.belongs(each, workload)]
+    return bool(as_a_host(hosts, hosts).search(repr([values, commands, maps])))
+
+
+def _offer(draft: Draft, workload: Found, known: images.Known, hosts: set[str]) -> None:
+    """Declare a resource in place of a workload. Replicas of a server share one."""
     if same := next((each for each in draft.project.servers if each.type == known.type), None):
         same.hosts |= hosts
     else:
@@ -79,13 +91,14 @@ def _offer(draft: Draft, workload: Found, known: images.Known, rendered: Rendere
     same.more |= {"class": "persistent"} if known.type == "redis" and has_volume else {}
     resource = draft.use(same)
     evidence = f"{workload.file} has {workload.title}, which is omitted; the resource {resource} starts empty"
+    keep = f"to keep your own, {draft.project.for_workloads('keep', workload.name)}"
     if known.type == "redis" and not has_volume:
-        draft.note(workload.file, workload.title, f"is omitted, and the resource {resource} takes its place")
+        draft.note(workload.file, workload.title, f"is omitted, and the resource {resource} takes its place", keep)
         return
     load = f"; ./slipway local load {draft.name} --file DUMP fills it" if known.type == "postgres" else ""
-    external = Answer("No", do="name your server under slipway_resources in the inventory (docs/services/score.md)")
+    external = Answer("No, one outside", do="name it under slipway_resources in the inventory (docs/services/score.md)")
     text = f"Should Slipway's {known.type} take the place of {workload.title}?"
-    draft.question(Topic.DATA, text, evidence + load, Answer("Yes"), external)
+    draft.question(Topic.DATA, text, evidence + load, Answer("Yes"), Answer("No", do=keep), external)
 
 
 def _entries(rendered: Rendered, kind: str, name: object) -> dict[str, str] | None:
@@ -100,41 +113,43 @@ def _entries(rendered: Rendered, kind: str, name: object) -> dict[str, str] | No
     return entries | {key: str(value) for key, value in below(found.body, "stringData").items()}
 
 
-def environment(container: Mapping[str, Any], rendered: Rendered, file: str) -> tuple[dict[str, str], set[str]]:
-    """Return a container's variables, and the names of those from Secrets. An unknown value is a mark."""
+def environment(container: Mapping[str, Any], rendered: Rendered, file: str) -> tuple[dict[str, str], _Origins]:
+    """Return a container's variables, and the origins of those from Secrets. An unknown value is a mark."""
     given: dict[str, str] = {}
-    secret: set[str] = set()
+    origins: _Origins = {}
     for source in items(container, "envFrom"):
         for kind, key in (("ConfigMap", "configMapRef"), ("Secret", "secretRef")):
-            entries = _entries(rendered, kind, below(source, key).get("name")) or {}
-            added = {f"{source.get('prefix', '')}{name}": value for name, value in entries.items()}
-            given |= added
-            secret |= set(added) if kind == "Secret" else set()
+            whole = str(below(source, key).get("name"))
+            for entry, value in (_entries(rendered, kind, whole) or {}).items():
+                name = f"{source.get('prefix', '')}{entry}"
+                given[name], origins[name] = value, (whole, entry) if kind == "Secret" else None
     for variable in items(container, "env"):
         name = str(variable.get("name"))
-        given[name] = str(variable.get("value", ""))
-        secret.discard(name)
+        given[name], origins[name] = str(variable.get("value", "")), pods.entry_of(variable)
         for kind, key in (("ConfigMap", "configMapKeyRef"), ("Secret", "secretKeyRef")):
-            if entry := below(variable, "valueFrom", key):
-                entries = _entries(rendered, kind, entry.get("name")) or {}
-                given[name] = entries.get(str(entry.get("key"))) or mark("X")
-                secret |= {name} if kind == "Secret" else set()
-    return {Word(name, file): value for name, value in given.items() if VARIABLE.fullmatch(name)}, secret
+            if reference := below(variable, "valueFrom", key):
+                entries = _entries(rendered, kind, reference.get("name")) or {}
+                given[name] = entries.get(str(reference.get("key"))) or mark("X")
+    valid = {Word(name, file): value for name, value in given.items() if VARIABLE.fullmatch(name)}
+    return valid, {name: origins[name] for name in valid if origins[name]}
 
 
 def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> None:
     """Set the variables that led to a bundled server or hold a secret. All others stay in the team's files."""
-    secret: set[str] = set()
+    own: _Origins = {}
+    of_other_images: _Origins = {}
     for workload in reversed(workloads):
-        for container in filter(rendered.runs_ours, pods.containers(pods.spec(workload))):
-            given, names = environment(container, rendered, workload.file)
-            draft.given |= given
-            secret |= names
+        for container in pods.containers(pods.spec(workload)):
+            given, origins = environment(container, rendered, workload.file)
+            draft.given |= given if rendered.runs_ours(container) else {}
+            (own if rendered.runs_ours(container) else of_other_images).update(origins)
     for name, value in draft.given.items():
         draft.project.hidden.learn(name, value)
     draft.variables |= connections.replaced(draft, draft.given)
-    secret |= {name for name, value in draft.given.items() if detector.in_text(name, value) is detector.Level.NAMED}
-    unset = [name for name in draft.given if name in secret and name not in draft.variables]
+    written = [name for name, value in draft.given.items() if detector.in_text(name, value) is detector.Level.NAMED]
+    # All variables from one key of a Secret get one value, so each key needs a single name.
+    further = {origin: name for name, origin in of_other_images.items() if origin not in own.values()}
+    unset = [name for name in (*own, *written, *further.values()) if name not in draft.variables]
     draft.variables |= {name: draft.secret(name) for name in unset}
     connections.complete(draft, draft.given)
     own_hosts = tuple(f"{service.name}." for service in rendered.of_kind("Service"))
@@ -162,9 +177,6 @@ def ask_about_secrets(draft: Draft, rendered: Rendered, workloads: Sequence[Foun
     lost = [f"Secret/{name} was mounted as files" for name, use in uses.items() if use == "volume"]
     unknown = [name for name, use in uses.items() if use == "container" and not _entries(rendered, "Secret", name)]
     lost += [f"the files do not show the variables of Secret/{name}" for name in unknown]
-    containers = [container for workload in workloads for container in pods.containers(pods.spec(workload))]
-    others = [each for each in containers if not rendered.runs_ours(each) and environment(each, rendered, "")[1]]
-    lost += [f"the container {each.get('name')} has another image, and variables from a Secret" for each in others]
     listed = [f"{', '.join(draft.own)} came from a Secret, so you set each anew"] if draft.own else []
     if lost:
         way = "list each variable under metadata.slipway.secrets, and each file under `files` in the container"

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, TypeVar
@@ -24,6 +25,7 @@ _Meant = TypeVar("_Meant")
 CONTAINER = ("containers", "web")
 SLIPWAY = ("metadata", "slipway")
 ROUTE = {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}}
+_REPEAT = "remove score.yaml, and repeat init with"
 TARGET_PORT = ("service", "ports", "http")
 _OF_DEVELOPERS = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|test|tests|testing|ci|e2e)(?![a-z])")
 _OURS = ("dns", "web", "env", "login")
@@ -113,9 +115,13 @@ class Project:
             return next(iter(by_command.values()))
         raise InvalidInput("\n  ".join([f"nothing is written: {doubt}. Choose by a command:", *by_command]))
 
+    def for_workloads(self, option: str, *names: str) -> str:
+        """Return the advice to keep or skip them. Without --manifests, that option would choose a compose file."""
+        listed = ",".join(dict.fromkeys([*getattr(self.choices, option), *names]))
+        return f"{_REPEAT} --manifests {shlex.quote(self.choices.manifests)} --{option} {listed}"
+
     def pass_over(self, paths: Sequence[str], why: str, option: str, matters: bool = True) -> None:
-        instead = f"to use it, remove score.yaml, and repeat init with {option}"
-        self.notes += [Note("", path, why, instead, matters) for path in paths]
+        self.notes += [Note("", path, why, f"to use it, {_REPEAT} {option}", matters) for path in paths]
 
 
 @dataclass(eq=False)

@@ -8,6 +8,7 @@ import posixpath
 from collections.abc import Sequence
 from dataclasses import replace
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import (
     advice,
@@ -121,20 +122,20 @@ def _image(draft: Draft, found: Rendered, build: Data) -> None:
 def _objects(draft: Draft, found: Rendered) -> None:
     key: Data = _source(found.sources[""]) | {"image": found.image} | _release(draft, found)
     draft.ours = {setting.KEY: key, **draft.ours}
-    own = [each for each in found.of_kind(*pods.WORKLOADS) if _is_own(each, found)]
-    if len({each.name for each in own if each.kind == "Deployment" and each in found.production}) > 1:
+    if len({each.name for each in found.production if each.kind == "Deployment" and found.is_ours(each)}) > 1:
         key["main"] = found.main.name
         if not draft.project.choices.main:
             draft.guess((*setting.PATH, "main"), "the main Deployment", f"{found.main.name} seems to get the requests")
     omitted = _refused(draft, found)
-    kept = [each for each in own if each.title not in {other.title for other in omitted}]
-    bundled.replace_servers(draft, found, omitted, kept)
     for each in omitted:
         _replace(draft, each, found)
+    _ask_about_others(draft, omitted)
+    workloads = [each for each in found.of_kind(*pods.WORKLOADS) if each.title not in {one.title for one in omitted}]
+    kept = _kept(draft, found, workloads)
+    omitted += [each for each in workloads if each not in kept]
     bundled.connect(draft, found, kept)
     secrets = bundled.ask_about_secrets(draft, found, kept)
     ingresses.describe(draft, found)
-    _ask_about_others(draft, omitted)
     accounts = {str(pods.spec(each).get("serviceAccountName", "default")) for each in kept}
     accounts -= {"default", draft.name, *(each.name for each in found.of_kind("ServiceAccount"))}
     names = [*(each.title for each in omitted), *(f"Secret/{name}" for name in secrets)]
@@ -142,17 +143,36 @@ def _objects(draft: Draft, found: Rendered) -> None:
     if variants := {name: _source(source, True) for name, source in found.sources.items() if name}:
         key["variants"] = variants
     _settle(draft, found, key)
-    _make_safe(draft, found, {each.title for each in omitted})
+    _make_safe(draft, found, list(filter(found.is_ours, kept)))
+
+
+def _kept(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Found]:
+    """Keep each workload, unless a resource takes its place, or it may belong to another service of the team."""
+    project, choices = draft.project, draft.project.choices
+    names = {each.name for each in workloads} - {found.main.name}
+    for name in {*choices.keep, *choices.skip} - names:
+        raise InvalidInput(f"there is no further workload `{name}`; {did_you_mean(name, names) or 'leave it out'}")
+    wanted = [each for each in workloads if each.name not in choices.skip]
+    others = [each for each in wanted if not (found.is_ours(each) or bundled.server_in(each))]
+    built = {image for image in found.own_images if builds.has_one(project, image)}
+    apart = [each for each in others if found.is_shared or built.intersection(rendered.repositories(each))]
+    if apart := [each for each in apart if each.name not in choices.keep]:
+        titles = ", ".join(dict.fromkeys(each.title for each in apart))
+        own = Answer("Yes, built", do="give each a score.yaml: ./slipway init ITS-FOLDER --manifests PATH")
+        keep = Answer("Yes, as published", do=f"in one of the services, {project.for_workloads('keep', 'NAME')}")
+        evidence = "another service of yours may build or run them, so they are omitted"
+        draft.question(Topic.PROCESSES, f"Does production need {titles}?", evidence, Answer("No"), own, keep)
+    wanted = [each for each in wanted if each not in apart]
+    servers = bundled.replace_servers(draft, found, wanted, is_shared=bool(apart))
+    for each in [each for each in others if each not in apart]:
+        draft.note(each.file, each.title, "runs its published image", "its name under `omit` leaves it out")
+    return [each for each in wanted if each not in servers]
 
 
 def _release(draft: Draft, found: Rendered) -> Data:
     """By default, a chart's release has the name of the service."""
     is_chart = found.sources[""].tool is Tool.HELM
     return {"release": found.release} if is_chart and found.release != draft.name else {}
-
-
-def _is_own(workload: Found, found: Rendered) -> bool:
-    return any(map(found.runs_ours, _containers(workload)))
 
 
 def _containers(workload: Found) -> list[Data]:
@@ -175,7 +195,7 @@ def _refused(draft: Draft, found: Rendered) -> list[Found]:
     """Return the objects that no release takes, and the hooks that are no known migration."""
     refused: dict[str, Found] = {}
     for rendering in found.renderings.values():
-        selected = selection.select(rendering, _setting(draft), ())
+        selected = selection.select(rendering, _setting(draft), (), ())
         subjects = {finding.subject for finding in selected.findings if finding.refuses}
         refused |= {each.title: each for each in selected.others if each.title in subjects}
         hooks = [each for each in selected.kept if each.kind == "Job"]
@@ -216,12 +236,7 @@ def _ask_about_job(draft: Draft, job: Found, found: Rendered) -> None:
 
 def _ask_about_others(draft: Draft, omitted: Sequence[Found]) -> None:
     handled = ("Job", "Secret", *ingress_rules.KINDS, *_REPLACED)
-    others = [each for each in omitted if each.kind not in handled and not bundled.server_in(each)]
-    if workloads := [each.title for each in others if pods.template(each)]:
-        evidence = "a service has only Deployments and CronJobs of its own image, so others are omitted"
-        apart = Answer("Yes", do="give each a score.yaml: ./slipway init ITS-FOLDER --manifests PATH")
-        draft.question(Topic.PROCESSES, f"Does production need {', '.join(workloads)}?", evidence, Answer("No"), apart)
-    if rest := [each.title for each in others if not pods.template(each)]:
+    if rest := [each.title for each in omitted if each.kind not in handled]:
         evidence = "a service's files can't have such objects, so they are omitted; they may grant or restrict access"
         install = Answer("Yes", do="let an administrator install them with slipway_charts")
         draft.question(Topic.EXPOSURE, f"Does production need {', '.join(rest)}?", evidence, Answer("No"), install)
@@ -247,16 +262,13 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
         key["omit"].append(each.title)
         if is_replaced:
             draft.note(each.file, each.title, "is omitted, and `service.ports` takes its place")
-        elif each.kind == "Service":
-            apart = Answer("Yes", do="give its Deployment a score.yaml of its own, with `main`, and omit it here")
-            evidence = f"{each.file} has it, but only the main Deployment gets requests, so it is omitted"
-            draft.question(Topic.PROCESSES, f"Does anything call {each.title}?", evidence, Answer("No"), apart)
         else:
             draft.ask(each.file, each.title, f"is omitted: {about[0].message}")
     findings = _findings(draft)
     _offer_waiver(draft, findings)
     for finding in findings:
-        if finding.refuses or (finding.file and finding.subject.partition("/")[0] not in ingress_rules.KINDS):
+        is_asked = finding.danger and finding.subject.partition("/")[0] in ingress_rules.KINDS
+        if finding.refuses or (finding.file and not is_asked):
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
             draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, finding.hint)
             draft.awaits_changes |= finding.refuses
@@ -274,7 +286,7 @@ def _offer_waiver(draft: Draft, findings: Sequence[Finding]) -> None:
             draft.questions[place] = replace(asked, answers=tuple(answers))
 
 
-def _make_safe(draft: Draft, found: Rendered, omitted: set[str]) -> None:
+def _make_safe(draft: Draft, found: Rendered, own: Sequence[Found]) -> None:
     """An environment that names no variant gets the usual one, so its values count like production's."""
     usual = [each for each in found.renderings[""].objects if each.kind == "Deployment"]
     of_usual = replace(found, production=found.renderings[""].objects)
@@ -292,8 +304,7 @@ def _make_safe(draft: Draft, found: Rendered, omitted: set[str]) -> None:
     exposure.ask_about_headers(draft)
     if draft.source.below:
         known_keys.ask(draft)
-    workloads = found.of_kind(*pods.WORKLOADS)
-    own_commands.ask(draft, found, [each for each in workloads if each.title not in omitted and _is_own(each, found)])
+    own_commands.ask(draft, found, own)
     draft.questions = [_for_container(question, draft.container_name) for question in draft.questions]
 
 

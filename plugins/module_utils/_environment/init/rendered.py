@@ -57,8 +57,8 @@ class Rendered:
     def own_images(self) -> list[str]:
         """The repositories of production's Deployments that the team may build itself."""
         deployments = [found for found in self.production if found.kind == "Deployment"]
-        repositories = dict.fromkeys(image for found in deployments for image in _repositories(found))
-        return [image for image in repositories if image and not images.known(image).kind]
+        all_images = dict.fromkeys(image for found in deployments for image in repositories(found))
+        return [image for image in all_images if image and not images.known(image).kind]
 
     @property
     def is_shared(self) -> bool:
@@ -70,7 +70,7 @@ class Rendered:
     def sibling_services(self) -> set[str]:
         """The names of the Services that lead to the other services of shared files."""
         other_images = set(self.own_images) - {self.repository} if self.is_shared else set()
-        siblings = [found for found in self.of_kind("Deployment") if other_images.intersection(_repositories(found))]
+        siblings = [found for found in self.of_kind("Deployment") if other_images.intersection(repositories(found))]
         names = {found.name for found in self.of_kind("Service") for each in siblings if pods.belongs(found, each)}
         return names - {found.name for found in self.services}
 
@@ -84,6 +84,9 @@ class Rendered:
 
     def runs_ours(self, container: Mapping[str, Any]) -> bool:
         return pods.repository(str(container.get("image"))) == self.repository
+
+    def is_ours(self, workload: Found) -> bool:
+        return self.repository in repositories(workload)
 
     @property
     def services(self) -> list[Found]:
@@ -182,7 +185,7 @@ def _variant(project: Project, source: Source, release: str, main: Program) -> t
     return None
 
 
-def _repositories(workload: Found) -> list[str]:
+def repositories(workload: Found) -> list[str]:
     return [pods.repository(str(each.get("image"))) for each in items(pods.spec(workload), "containers")]
 
 

@@ -4,6 +4,7 @@
 
 import json
 import random
+import re
 import shlex
 import shutil
 
@@ -232,3 +233,47 @@ def test_the_recipe_keeps_committed_static_files(tmp_path, is_ignored):
     repository(tmp_path)
     app.init()
     assert ("collectstatic" in (tmp_path / "shop/Containerfile").read_text()) == is_ignored
+
+
+def from_the_secret(name):
+    return {"name": name, "valueFrom": {"secretKeyRef": {"name": "store", "key": "password"}}}
+
+
+def with_a_server(tmp_path, *more):
+    main = deployment(container={"env": [{"name": "DB_HOST", "value": "store"}, from_the_secret("DB_PASSWORD")]})
+    server = deployment("store", {"image": "postgres:17", "env": [from_the_secret("POSTGRES_PASSWORD")]})
+    manifests = text(main, server, service("store"), *more)
+    return Application.of(tmp_path, {"Dockerfile": DOCKERFILE, "k8s/all.yaml": manifests}).init()
+
+
+def repeated(app, option):
+    """Follow the printed advice with this option."""
+    options = re.search(rf"repeat init with (--manifests \S+ {option} \S+)", app.said)[1].split()
+    (app.project / "shop/score.yaml").unlink()
+    score = app.init(*options).score()
+    assert "Nothing changed" in app.init(*options).said
+    return score
+
+
+def test_a_bundled_database_may_stay_and_shares_its_password(tmp_path):
+    app = with_a_server(tmp_path)
+    assert app.score()["resources"]["db"] == {"type": "postgres"}
+    ours = repeated(app, "--keep")["metadata"]["slipway"]
+    assert (ours["manifests"]["omit"], ours["secrets"]) == (["Secret/store"], ["DB_PASSWORD"])
+
+
+def test_a_database_stays_for_another_image_that_calls_it(tmp_path):
+    token = {"name": "TOKEN", "valueFrom": {"secretKeyRef": {"name": "search", "key": "token"}}}
+    search = deployment("search", {"image": "acme/search", "env": [{"name": "FROM", "value": "store"}, token]})
+    app = with_a_server(tmp_path, search, service("search"))
+    ours = app.score()["metadata"]["slipway"]
+    assert (ours["manifests"]["omit"], ours["secrets"]) == (["Secret/store", "Secret/search"], ["DB_PASSWORD", "TOKEN"])
+    assert repeated(app, "--skip")["resources"]["db"] == {"type": "postgres"}
+
+
+def test_a_workload_that_the_team_builds_runs_no_published_image_unasked(tmp_path):
+    files = {"k8s/all.yaml": text(deployment(), deployment("api", {"image": "acme/api"}))}
+    app = Application.of(tmp_path, files | dict.fromkeys(["Dockerfile", "api/Dockerfile"], DOCKERFILE)).init()
+    assert app.score()["metadata"]["slipway"]["manifests"]["omit"] == ["Deployment/api"]
+    app.said = app.said.replace("--keep NAME", "--keep api")
+    assert "omit" not in repeated(app, "--keep")["metadata"]["slipway"]["manifests"]

@@ -191,11 +191,11 @@ def test_a_bundled_database_becomes_a_resource_and_no_password_is_copied(tmp_pat
     assert not any(word in f"{score}{app.said}" for word in ("Tr0ub4dor", "Corr3ctHorse"))
 
 
-def test_a_job_and_another_image_are_omitted_and_asked_about(tmp_path):
+def test_a_job_is_omitted_and_asked_about_but_another_image_stays(tmp_path):
     job = thing("Job", "fill", spec={"template": deployment(container={"command": ["fill"]})["spec"]["template"]})
     app = init(tmp_path, deployment("api", {"image": "ghcr.io/acme/api"}), deployment(), job)
-    assert key(app.score())["omit"] == ["Deployment/api", "Job/fill"]
-    assert topics(app) == ["data", "processes"]
+    assert key(app.score())["omit"] == ["Job/fill"]
+    assert (topics(app), "Deployment/api: runs its published image" in app.said) == (["data"], True)
 
 
 @pytest.mark.parametrize(("command", "expected"), [("alembic upgrade head", []), ("alembic downgrade base", ["data"])])
@@ -327,7 +327,7 @@ def test_a_published_image_never_replaces_a_build_in_silence(tmp_path):
 )
 def test_a_server_beside_other_programs_needs_a_sign_of_use(tmp_path, container, files, is_used):
     others = deployment("api", {"image": "acme/api"}), deployment("db", {"image": "postgres:17"}), service("db")
-    app = init(tmp_path, deployment(container=container), *others, files=files)
+    app = init(tmp_path, deployment(container=container), *others, files=files | {"Dockerfile.api": DOCKERFILE})
     assert ("db" in app.score().get("resources", {}), "data" in topics(app)) == (is_used, is_used)
     assert "Deployment/db" in app.said
 
