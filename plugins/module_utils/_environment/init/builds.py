@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 
 _NAMES = (*preferred.DOCKERFILES, *building.NAMES)
+_FROM = re.compile(r"(?im)^\s*FROM (?!\S+ import)")
 _READS_ITS_CONTEXT = re.compile(r"(?im)^\s*(?:COPY|ADD)\b(?!.*--from)|--mount=type=bind")
 _TARGET = re.compile(r"""\btarget["']?[:= ]+["']?([\w.-]+)""")
 
@@ -51,14 +52,18 @@ def has_one(project: Project, image: str) -> bool:
 
 
 def name_unused(project: Project, matters: bool) -> None:
-    unused = [file for file in project.folder.of_operations if DOCKERFILE.fullmatch(file) and file not in project.used]
+    unused = [file for file in _dockerfiles(project.folder) if file not in project.used]
     project.pass_over(unused, "is not built", "--dockerfile FILE", matters)
+
+
+def _dockerfiles(folder: Folder) -> list[str]:
+    return [file for file in folder.of_operations if DOCKERFILE.fullmatch(file) and _FROM.search(folder.glance(file))]
 
 
 def _candidates(folder: Folder) -> list[str]:
     """The image of an application gets files of the repository. That of a devcontainer is for an editor."""
-    files = [file for file in folder.of_operations if DOCKERFILE.fullmatch(file) and not is_aside(file)]
-    files = [file for file in files if not is_for_developers(posixpath.basename(file)) and ".devcontainer" not in file]
+    files = [file for file in _dockerfiles(folder) if not is_aside(file) and ".devcontainer" not in file]
+    files = [file for file in files if not is_for_developers(posixpath.basename(file))]
     return [file for file in files if _READS_ITS_CONTEXT.search(folder.glance(file))]
 
 

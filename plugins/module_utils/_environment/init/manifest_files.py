@@ -53,10 +53,8 @@ def find(folder: Folder, top: str = ".") -> list[Candidate]:
     """Return a candidate for each chart, overlay or group of plain files, and for each way to render production."""
     files = [file for file in folder.of_operations if _is_below(file, [top])]
     charts, overlays, plain = _sorted(folder, [file for file in files if not is_aside(posixpath.relpath(file, top))])
-    by_top: dict[str, list[str]] = {}
-    for file in [file for file in plain if file.endswith(ENDINGS)]:
-        by_top.setdefault(file.partition("/")[0] if "/" in file else ".", []).append(file)
-    deployed = [each for each in by_top.values() if any(_DEPLOYMENT.search(folder.glance(file)) for file in each)]
+    groups = _groups(folder, [file for file in plain if file.endswith(ENDINGS)])
+    deployed = [each for each in groups if any(_DEPLOYMENT.search(folder.glance(file)) for file in each)]
     return [
         *(candidate for chart in charts for candidate in _chart(folder, chart)),
         *_overlays(overlays),
@@ -124,6 +122,23 @@ def _sorted(folder: Folder, files: Sequence[str]) -> tuple[list[str], list[str],
     overlays = _folders_with(rest, *kustomization.NAMES)
     plain = [file for file in rest if not _is_below(file, overlays) and has_objects(folder, file)]
     return [chart for chart in charts if not _is_below(chart, set(charts) - {chart})], overlays, plain
+
+
+def _groups(folder: Folder, files: Sequence[str]) -> Iterator[list[str]]:
+    """Yield the files that are applied together: those of a top folder, unless its folders repeat a Deployment."""
+    for top in dict.fromkeys(map(_top, files)):
+        own = [file for file in files if _top(file) == top]
+        places: dict[tuple[str, str], set[str]] = {}
+        for file in own:
+            for deployment in [each for each in folder.documents(file) if below(each).get("kind") == "Deployment"]:
+                name = str(below(deployment, "metadata").get("name"))
+                places.setdefault((_variant(file), name), set()).add(posixpath.dirname(file))
+        repeating = sorted({place for same in places.values() if len(same) > 1 for place in same})
+        yield from [[file for file in own if _is_below(file, [place])] for place in repeating] or [own]
+
+
+def _top(file: str) -> str:
+    return file.partition("/")[0] if "/" in file else "."
 
 
 def _above(folder: Folder, path: str) -> list[Candidate]:
@@ -196,7 +211,8 @@ def _values_files(folder: Folder, chart: str) -> Iterator[str]:
             continue
         keys = below(next(iter(folder.documents(file)), None)).keys()
         has_the_keys = len(keys & known) * 2 > len(keys) or (not known and "values" in path.lower())
-        if has_the_keys or (has_the_name and not leaves(path)):
+        is_inside = not leaves(path) and (chart != "." or "values" in path.lower())
+        if has_the_keys or (has_the_name and is_inside):
             yield file
 
 
@@ -205,13 +221,15 @@ def _chart(folder: Folder, chart: str) -> list[Candidate]:
     usual, values = Source(Tool.HELM, (chart,)), list(_values_files(folder, chart))
     commands = [each for each in automation.passages(folder, "helm ") if "\n" not in each]
     layers = {tuple(word for word in automation.words(command) if word in values) for command in commands}
-    pairs = []
-    for file in [file for file in values if not is_aside(file)]:
-        name = _variant(posixpath.relpath(file, chart), posixpath.basename(chart))
+    pairs, fitting = [], []
+    for file in values:
+        path = posixpath.relpath(file, chart)
+        name = "" if is_aside(path) else _variant(path, posixpath.basename(chart))
         own = [each for each in layers if name and file in each]
         pairs.append((name, replace(usual, values=own[0] if len(own) == 1 else (file,))))
+        fitting += [] if is_aside(path) or is_for_another_environment(path) else pairs[-1:]
+    possible = _for_production(fitting)
     candidate = Candidate(chart, usual, usual, {name: source for name, source in pairs if name}, values)
-    possible = _for_production(pair for pair in pairs if not any(map(is_for_another_environment, pair[1].values)))
     deployed = [source for name, source in possible if name and source.values in layers]
     sources = deployed or [source for _, source in possible]
     is_sure = deployed or any(name in _PRODUCTION for name, _ in possible)

@@ -82,7 +82,9 @@ def test_the_dockerfile_follows_the_evidence_and_the_others_are_named(tmp_path, 
 
 
 def test_a_recipe_replaces_no_dockerfile_in_silence(tmp_path):
-    app = Application.of(tmp_path, PYTHON | {"docker/api.Dockerfile": DOCKERFILE}).init()
+    files = {"docker/api.Dockerfile": DOCKERFILE, "dockerfile.py": "from a import b\ncopy = b\n"}
+    app = Application.of(tmp_path, PYTHON | files).init()
+    assert "dockerfile.py" not in app.said
     assert (app.status != 0, "--dockerfile docker/api.Dockerfile" in app.said) == (True, True)
     assert "docker/api.Dockerfile: is not built" in app.init("--dockerfile", "none").said
     assert (tmp_path / "shop/Containerfile").exists()
@@ -124,6 +126,7 @@ def test_the_image_follows_the_build(tmp_path, evidence, expected):
     [
         (["k8s/non-prod", "k8s/prod"], "", ["k8s/prod"]),
         (["k8s/dev", "k8s/prod-eu", "k8s/prod-us"], "", ["k8s/prod-eu", "k8s/prod-us"]),
+        (["deploy/k8s", "deploy/openshift"], "", ["deploy/k8s", "deploy/openshift"]),
         ([".k8s", "old"], "", [".k8s", "old"]),
         ([".k8s", "old"], "kubectl apply -f .k8s/", [".k8s"]),
     ],
@@ -163,6 +166,16 @@ def test_the_values_of_production(tmp_path, names, script, expected):
     for result, values in zip(results, expected, strict=True):
         assert f"the routes follow {values}," in result["said"] or "variants" not in result["manifests"]
         assert all(name in str(result) for name in names)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+@pytest.mark.parametrize("place", ["", "dev/chart/"])
+def test_the_place_of_a_chart_does_not_change_its_values(tmp_path, place):
+    files = {name.replace("chart/", place): content for name, content in CHART.items()}
+    files |= {f"{place}values-prod.yaml": "open: false", ".github/prod.yml": "jobs: {}"}
+    (result,) = outcomes(tmp_path, files)
+    assert f"the routes follow {place}values-prod.yaml," in result["said"]
 
 
 @pytest.mark.slow
