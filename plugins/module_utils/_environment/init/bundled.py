@@ -130,7 +130,7 @@ def environment(container: Mapping[str, Any], rendered: Rendered, file: str) -> 
             if reference := below(variable, "valueFrom", key):
                 entries = _entries(rendered, kind, reference.get("name")) or {}
                 given[name] = entries.get(str(reference.get("key"))) or mark("X")
-    valid = {Word(name, file): value for name, value in given.items() if VARIABLE.fullmatch(name)}
+    valid: dict[str, str] = {Word(name, file): value for name, value in given.items() if VARIABLE.fullmatch(name)}
     return valid, {name: origins[name] for name in valid if origins[name]}
 
 
