@@ -31,30 +31,47 @@ def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
 
 
 def without_replaced(found: Sequence[Found], setting: Setting, variables: Collection[str]) -> list[Found]:
-    """Remove each credential that no container gets, because score.yaml sets a variable of its name."""
+    """Remove each credential for which score.yaml has a variable of the same name. Its readers get that variable."""
     copies = [replace(each, body=copy.deepcopy(each.body)) for each in found]
     specs = [pods.spec(each) for each in copies if not setting.omits(each.kind, each.name)]
-    own = [container for spec in specs for container in pods.containers(spec) if pods.is_own(container, setting)]
-    for entry in (entry for container in own for entry in items(container, "env")):
-        if str(entry.get("name")) in variables and _is_credential(entry["name"], entry.get("value")):
-            entry["value"] = ""  # type: ignore[index]
+    for container in (container for spec in specs for container in pods.containers(spec)):
+        for entry in items(container, "env"):
+            if str(entry.get("name")) in variables and _is_credential(entry["name"], entry.get("value")):
+                _supply(container, entry["name"])
     for config_map in (each for each in copies if each.kind == "ConfigMap"):
         for key, value in below(config_map.body, "data").items():
-            is_replaced = key in variables and not any(_needs(spec, config_map.name, key, setting) for spec in specs)
-            if is_replaced and _is_credential(key, value):
-                config_map.body["data"][key] = ""
+            if key in variables and _is_credential(key, value):
+                _take_out(config_map, key, specs)
     return copies
 
 
-def _needs(pod: Mapping[str, Any], config_map: str, key: str, setting: Setting) -> bool:
-    """Tell whether a pod may read an entry of a ConfigMap in any other way than as the variable of its name."""
-    replaced = []
-    for container in (each for each in pods.containers(pod) if pods.is_own(each, setting)):
-        replaced += [below(each, "configMapRef") for each in items(container, "envFrom") if not each.get("prefix")]
-        named = [each for each in items(container, "env") if each.get("name") == key]
-        replaced += [below(each, "valueFrom", "configMapKeyRef") for each in named]
-    readers = [each for each in pods.config_map_references(pod) if each.get("name") == config_map]
-    return any(each.get("key", key) == key and not any(each is one for one in replaced) for each in readers)
+def _take_out(config_map: Found, key: str, specs: Sequence[Mapping[str, Any]]) -> None:
+    """Empty an entry, unless a pod reads it as a file, or as a variable of another name."""
+    containers = [container for spec in specs for container in pods.containers(spec)]
+    sources = [(container, source) for container in containers for source in _sources_of_variable(container, key)]
+    references = [each for spec in specs for each in pods.config_map_references(spec)]
+    readers = [each for each in references if each.get("name") == config_map.name and each.get("key", key) == key]
+    takers = [container for container, source in sources if any(source is reader for reader in readers)]
+    if len(takers) == len(readers):
+        config_map.body["data"][key] = ""
+        for container in takers:
+            _supply(container, key)
+
+
+def _sources_of_variable(container: Mapping[str, Any], name: str) -> list[Mapping[str, Any]]:
+    whole = [below(each, "configMapRef") for each in items(container, "envFrom") if not each.get("prefix")]
+    named = [each for each in items(container, "env") if each.get("name") == name]
+    return [*whole, *(below(each, "valueFrom", "configMapKeyRef") for each in named)]
+
+
+def _supply(container: Any, name: str) -> None:
+    """A container with any image gets those variables of score.yaml that it takes from a Secret."""
+    entry = {"name": name, "valueFrom": {"secretKeyRef": {"name": "score.yaml", "key": name}}}
+    entries = items(container, "env")
+    if any(each.get("name") == name for each in entries):
+        container["env"] = [entry if each.get("name") == name else each for each in entries]
+    else:
+        container["env"] = [entry, *entries]
 
 
 def _suspects(value: Any, path: KeyPath) -> Iterator[tuple[KeyPath, str]]:

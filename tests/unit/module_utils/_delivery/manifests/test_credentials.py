@@ -10,7 +10,7 @@ import random
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
-from support.own_manifests import check, deployment, refusal, render, service, thing
+from support.own_manifests import check, deployment, pod, refusal, render, service, thing
 
 VALUE = "xK3vQ9mZ2rT7wB5n"
 FROM_SETTINGS = {"envFrom": [{"configMapRef": {"name": "settings"}}]}
@@ -77,15 +77,21 @@ def test_a_name_an_expression_or_an_omitted_object_is_none(tmp_path, objects):
     assert VALUE not in stored(item, tmp_path)
 
 
-@pytest.mark.parametrize("seed", range(12))
-def test_score_yaml_replaces_one_unless_a_pod_still_reads_it(tmp_path, seed):
+@pytest.mark.parametrize("seed", range(16))
+def test_score_yaml_replaces_one_in_any_image_unless_a_pod_reads_it_as_a_file(tmp_path, seed):
     dice = random.Random(seed)
     name = dice.choice(["DB_PASSWORD", "API_TOKEN", "SECRET_KEY"])
-    objects = dice.choice([with_variable, with_entry])(name, VALUE)
-    is_mounted = len(objects) > 1 and dice.random() < 0.5
-    objects[0]["spec"]["template"]["spec"] |= MOUNTED if is_mounted else {}
-    item = service(tmp_path, objects, ours={"secrets": [name]})
+    reader, *config_maps = dice.choice([with_variable, with_entry])(name, VALUE)
+    is_mounted = config_maps and dice.random() < 0.3
+    reader["spec"]["template"]["spec"] |= MOUNTED if is_mounted else {}
+    (container,) = reader["spec"]["template"]["spec"]["containers"]
+    database = deployment("db", container | {"image": "mongo:8"})
+    item = service(tmp_path, [reader, database, *config_maps], ours={"secrets": [name]})
     if is_mounted:
         assert "credential" in refusal(item)
-    else:
-        assert VALUE not in stored(item, tmp_path) + str(render(item).definitions)
+        return
+    rendered = render(item)
+    assert VALUE not in stored(item, tmp_path) + str(rendered.definitions)
+    variables = [pod(rendered, each)["containers"][0]["env"] for each in ("shop", "shop-db")]
+    own, other = ([each["valueFrom"] for each in listed if each["name"] == name] for listed in variables)
+    assert (len(own), own) == (1, other)
