@@ -3,9 +3,7 @@
 # only keeps does not count, or a broken prod could not be provisioned for its repair.
 - name: End the run, since a service fails
   ansible.builtin.fail:
-    msg: >-
-      {{ slipway_environment }} is released, but {{ __failing | join(', ') }} fails; see the cause above.
-      Fix the service, and deploy again.
+    msg: "{{ slipway_environment }} is released, but {{ __failing | join(', ') }} fails; see the cause above"
   vars:
     __failing: >-
       {{ __answers | selectattr('verdict', 'eq', 'bad') | map(attribute='service')

@@ -38,7 +38,8 @@ def examine(
         was_flaky = bool(before and before.entry.is_flaky)
         # Such a page may never answer several rounds in a row. Its visit counts the requests.
         answer = asker.ask_one(name, request, replace(patience, rounds=1) if was_flaky else patience)
-        if not (request.has_page and (before or depth.assets)):
+        is_redirect = 300 <= answer.status < 400  # only its end tells whether users get a page
+        if not (request.has_page and (before or depth.assets or is_redirect)):
             return answer
         if answer.good:
             return _compared(asker, Visitor(asker, name, request, answer), answer, before, depth)

@@ -105,6 +105,12 @@ def test_a_failure_stays_if_no_version_before_has_answered(shop):
         assert "The release stays, because no earlier version of it answered" in result.warnings[0]
 
 
+@pytest.mark.slow
+def test_a_failure_behind_a_redirect_shows_in_each_run(shop):
+    program = Program(site=Site({"/": redirect("/login"), "/login": html("oops", 500)}))
+    assert [verdicts(go(shop, program))[0][0] for _ in range(2)] == ["bad", "bad"]
+
+
 @pytest.mark.parametrize("way_back", [{"revision": "previous"}, {"program": BROKEN, "undo": False}])
 @pytest.mark.slow
 def test_a_rollback_is_never_undone(shop, way_back):
