@@ -161,10 +161,8 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
             continue
         if number == FOUNDATIONS and any(o.key.kind == DEFINITION.kind and o.action != "unchanged" for o in done):
             client.forget_kinds()
-        if number == FOUNDATIONS or (number == JOBS and request.wait):
-            until_ready(client, _targets(part, done, awaited), group_of(request).selector, say)
-        if number == COMPANIONS and request.wait and (servers := list(filter(_holds_data, part))):
-            until_ready(client, _targets(servers, done, awaited), group_of(request).selector, say)
+        if needed := _needed_next(number, part, request):
+            until_ready(client, _targets(needed, done, awaited), group_of(request).selector, say)
         if number == JOBS:
             _note_ends(client, request, _targets(part, done, awaited))
             _tell_ends(planned, request, part)
@@ -198,9 +196,11 @@ def _wave(item: Item) -> int:
     return wave(item.kind) if item.kind else WORKLOADS
 
 
-def _holds_data(item: Item) -> bool:
-    """Other companions may be proxies, which become ready only after the service."""
-    return labels.of(item.manifest).get(labels.COMPANION) == labels.WITH_DATA
+def _needed_next(number: int, part: list[Item], request: Request) -> list[Item]:
+    """Return the items that the next wave waits for. A companion without data may be a proxy for the service."""
+    if number == COMPANIONS and request.wait:
+        return [item for item in part if labels.of(item.manifest).get(labels.COMPANION) == labels.WITH_DATA]
+    return part if number == FOUNDATIONS or (number == JOBS and request.wait) else []
 
 
 def _open(client: Client, group: ApplySet, planned: Plan, request: Request) -> None:

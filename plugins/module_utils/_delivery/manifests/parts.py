@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import chain
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, schedule, values
@@ -106,7 +107,7 @@ def assign(selection: Selection, setting: Setting, declared: Declared) -> tuple[
     )
     findings = [*_same_names(further, named.values()), *_same_names(claims, parts.claims.values())]
     findings += [*_workloads(parts, sound), *_jobs(jobs, declared), *_claims(parts, declared, sound)]
-    findings += [warning for each in selection.sound for warning in _storage(each)]
+    findings += chain.from_iterable(map(_storage, selection.sound))
     findings += [fault for each in selection.of_kind("Service") for fault in _service(each, parts, declared)]
     return parts, [*findings, *_unplaced(selection, parts)]
 

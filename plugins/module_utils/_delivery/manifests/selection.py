@@ -64,16 +64,11 @@ def select(
     traffic = _traffic(found, kept, setting, routed or ())
     findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
     findings += _of_omitted(others, wanted, traffic)
-    inner = {each.name for each in kept if each.kind == "Service"}.difference(traffic.services)
-    findings += [warning for each in others for warning in advice.unrouted(each, inner)]
-    findings += [_not_exposed(each) for each in kept if each.name in inner and _is_exposed(each)]
-    kept = [_unexposed(each) if each.name in inner and _is_exposed(each) else each for each in kept]
-    kept = [secret_keys.spelled_out(each, found, setting) if each.kind in pods.WORKLOADS else each for each in kept]
-    sound = []
-    for each in kept:
-        faults = [each.refusal(*fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
-        findings += faults
-        sound += [] if faults else [replace(each, body=shapes.without_empty(each.body, shapes.KINDS[each.kind]))]
+    kept, warnings = _kept_inside(kept, others, traffic)
+    findings += warnings
+    kept = [secret_keys.spelled_out(each, found, setting) for each in kept]
+    sound, faults = _with_right_shape(kept)
+    findings += faults
     supply = _supply(found, kept, setting, variables)
     for workload in (each for each in kept if each.kind in pods.WORKLOADS):
         findings += [*pods.check(workload, setting, supply), *secret_keys.missing(workload, setting, supply)]
@@ -88,6 +83,27 @@ def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Sett
     services = [each for each in found if each.kind == "Service"]
     served = [each for each in chosen if any(pods.belongs(service, each) for service in services)]
     return served or chosen
+
+
+def _with_right_shape(kept: Sequence[Found]) -> tuple[list[Found], list[Finding]]:
+    sound, findings = [], []
+    for each in kept:
+        faults = [each.refusal(*fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
+        findings += faults
+        sound += [] if faults else [replace(each, body=shapes.without_empty(each.body, shapes.KINDS[each.kind]))]
+    return sound, findings
+
+
+def _kept_inside(
+    kept: Sequence[Found],
+    others: Sequence[Found],
+    traffic: advice.Traffic,
+) -> tuple[list[Found], list[Finding]]:
+    """Close the Services of further workloads to the outside, and name the ways that led to them."""
+    inner = {each.name for each in kept if each.kind == "Service"}.difference(traffic.services)
+    exposed = [each for each in kept if each.name in inner and _is_exposed(each)]
+    findings = [warning for each in others for warning in advice.unrouted(each, inner)]
+    return [_unexposed(each) if each in exposed else each for each in kept], [*findings, *map(_not_exposed, exposed)]
 
 
 def _is_exposed(found: Found) -> bool:

@@ -58,14 +58,12 @@ def assign(found: Sequence[Context], there: Existing) -> tuple[list[Context], li
     users: dict[str, list[tuple[Context, Resource]]] = {}
     for own in sorted(volumes, key=lambda own: sharing.uses[own] != own):
         users.setdefault(sharing.uses[own], []).append(volumes[own])
-    made: dict[str, dict[str, Manifest]] = {context.name: {} for context in found}
+    made: dict[str, dict[str, Manifest]] = {context.name: _of_stateful_sets(context) for context in found}
     for name, group in users.items():
         label = sharing.ids.get(name, "") if there is not None or len(group) > 1 else ""
         claim = _claim(name, label, group, (there or {}).get(name))
         for context, resource in group:
             made[context.name][resource.name] = claim
-    for context in found:
-        made[context.name] |= _of_stateful_sets(context)
     unknown = [_UNKNOWN.format(name) for name, group in users.items() if there is None and len(group) > 1]
     return [replace(context, claims=made[context.name]) if made[context.name] else context for context in found], [*sharing.warnings, *unknown]
 

@@ -245,9 +245,18 @@ def connect(
         return twins.pod(original, _claims(original, copies), addresses, fence, lifetime)
 
     if absent := [server for server in servers if not box.client.get(POD, box.namespace, server.twin)]:
-        box.client.map(box.put, [twin_of(server, _SERVER_SECONDS) for server in absent if not server.is_awaited])
-        box.run([twin_of(server, _SERVER_SECONDS) for server in absent if server.is_awaited], seconds)
+        _start_servers(box, absent, twin_of, seconds)
     return twin_of
+
+
+def _start_servers(
+    box: Sandbox,
+    servers: Sequence[Original],
+    twin_of: Callable[[Original, int], Object],
+    seconds: int,
+) -> None:
+    box.client.map(box.put, [twin_of(server, _SERVER_SECONDS) for server in servers if not server.is_awaited])
+    box.run([twin_of(server, _SERVER_SECONDS) for server in servers if server.is_awaited], seconds)
 
 
 def _address(access: Mapping[str, str]) -> str:
