@@ -83,12 +83,17 @@ def describe(project: Project) -> list[Draft]:
     if names_manifests and not draft:
         raise InvalidInput("--image and --main choose in your manifests, but init has found none; add --manifests PATH")
     drafts = [draft] if draft else _translate(project, choices)
-    if choices.stage and all(each.ours.get("build", {}).get("target") != choices.stage for each in drafts):
-        raise InvalidInput(f"no Dockerfile that is built has the stage `{choices.stage}`; correct --stage")
-    builds.name_unused(project, matters=any(each.files or not each.source.below for each in drafts))
-    if choices.manifests != NONE:
-        manifest_files.name_unused(project)
+    _tell_what_is_unused(project, drafts)
     return drafts
+
+
+def _tell_what_is_unused(project: Project, drafts: Sequence[Draft]) -> None:
+    stage = project.choices.stage
+    if stage and all(each.ours.get("build", {}).get("target") != stage for each in drafts):
+        raise InvalidInput(f"no Dockerfile that is built has the stage `{stage}`; correct --stage")
+    builds.name_unused(project, matters=any(each.files or not each.source.below for each in drafts))
+    if project.choices.manifests != NONE:
+        manifest_files.name_unused(project)
 
 
 def _translate(project: Project, choices: Choices) -> list[Draft]:

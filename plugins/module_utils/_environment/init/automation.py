@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 
 _Candidate = TypeVar("_Candidate")
 _WITH_A_DEFAULT = re.compile(r"\$\{\w+:?-([^{}]*)\}")
-_CONTEXT = re.compile(r"(?m)^(?:context|build): ([\w./-]+)$")
+_CONTEXT = re.compile(r"(?m)^(?:context|build): ([\w./-]+)(?![^\n])")
 _PUSH = re.compile(r"(?<![a-z]-)push\b(?!: false)", re.IGNORECASE)
 
 

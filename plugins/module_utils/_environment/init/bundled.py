@@ -47,18 +47,32 @@ def replace_servers(draft: Draft, rendered: Rendered, workloads: Sequence[Found]
             draft.ask(first.file, first.title, why, f"to get that, {draft.project.for_workloads('skip', *users)}")
             continue
         omitted += alike
-        in_source = draft.source.needs(connections.KINDS[known.type].drivers)
-        in_source = in_source or bool(draft.source.file_with(as_a_host(hosts).pattern))
-        if is_shared and not (in_source or any(_names(hosts, each, rendered) for each in own)):
-            line = f"if it does, resources.NAME: {{type: {known.type}}}, and its address in a variable"
-            draft.note(first.file, first.title, f"is omitted, and nothing shows that {draft.name} uses it", line)
-            continue
-        for workload in alike:
-            _offer(draft, workload, known, hosts)
-        if is_shared:
-            why = f"becomes a resource of {draft.name} alone, but the other programs may need the same data"
-            draft.ask(first.file, first.title, why, "the same `id` in that resource of each score.yaml")
+        is_named = any(_names(hosts, each, rendered) for each in own)
+        _replace(draft, alike, known, hosts, is_shared, is_named)
     return omitted
+
+
+def _replace(
+    draft: Draft,
+    alike: Sequence[Found],
+    known: images.Known,
+    hosts: set[str],
+    is_shared: bool,
+    is_named: bool,
+) -> None:
+    """Offer a resource for the workloads of a server. ``is_named``: the service's own workloads have its host."""
+    first = alike[0]
+    has_driver = draft.source.needs(connections.KINDS[known.type].drivers)
+    is_used = is_named or has_driver or draft.source.file_with(as_a_host(hosts).pattern)
+    if is_shared and not is_used:
+        line = f"if it does, resources.NAME: {{type: {known.type}}}, and its address in a variable"
+        draft.note(first.file, first.title, f"is omitted, and nothing shows that {draft.name} uses it", line)
+        return
+    for workload in alike:
+        _offer(draft, workload, known, hosts)
+    if is_shared:
+        why = f"becomes a resource of {draft.name} alone, but the other programs may need the same data"
+        draft.ask(first.file, first.title, why, "the same `id` in that resource of each score.yaml")
 
 
 def _hosts(workload: Found, rendered: Rendered) -> set[str]:

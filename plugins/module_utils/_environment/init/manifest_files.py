@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
@@ -219,8 +219,7 @@ def _values_files(folder: Folder, chart: str) -> Iterator[str]:
 def _chart(folder: Folder, chart: str) -> list[Candidate]:
     """Only its exact name or the team's own command makes a file that of production. It may hold an allowlist."""
     usual, values = Source(Tool.HELM, (chart,)), list(_values_files(folder, chart))
-    commands = [each for each in automation.passages(folder, "helm ") if "\n" not in each]
-    layers = {tuple(word for word in automation.words(command) if word in values) for command in commands}
+    layers = _layers(folder, values)
     pairs, fitting = [], []
     for file in values:
         path = posixpath.relpath(file, chart)
@@ -228,13 +227,27 @@ def _chart(folder: Folder, chart: str) -> list[Candidate]:
         own = [each for each in layers if name and file in each]
         pairs.append((name, replace(usual, values=own[0] if len(own) == 1 else (file,))))
         fitting += [] if is_aside(path) or is_for_another_environment(path) else pairs[-1:]
-    possible = _for_production(fitting)
     candidate = Candidate(chart, usual, usual, {name: source for name, source in pairs if name}, values)
+    return _with_values_of_production(candidate, _for_production(fitting), layers)
+
+
+def _with_values_of_production(
+    candidate: Candidate,
+    possible: Sequence[tuple[str, Source]],
+    layers: Collection[tuple[str, ...]],
+) -> list[Candidate]:
+    """Return a chart with each of its values that may be production's. In doubt, its own values are among them."""
     deployed = [source for name, source in possible if name and source.values in layers]
     sources = deployed or [source for _, source in possible]
     is_sure = deployed or any(name in _PRODUCTION for name, _ in possible)
     chosen = [each for source in sources for each in with_values([candidate], source.values)]
     return chosen if is_sure else [*chosen, candidate]
+
+
+def _layers(folder: Folder, values: Sequence[str]) -> set[tuple[str, ...]]:
+    """Return the values files that each of the team's Helm commands names, in its order."""
+    commands = [each for each in automation.passages(folder, "helm ") if "\n" not in each]
+    return {tuple(word for word in automation.words(command) if word in values) for command in commands}
 
 
 def _overlays(overlays: Sequence[str]) -> Iterator[Candidate]:

@@ -148,25 +148,33 @@ def _objects(draft: Draft, found: Rendered) -> None:
 
 def _kept(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Found]:
     """Keep each workload, unless a resource takes its place, or it may belong to another service of the team."""
-    project, choices = draft.project, draft.project.choices
+    choices = draft.project.choices
     names = {each.name for each in workloads} - {found.main.name}
     for name in {*choices.keep, *choices.skip} - names:
         raise InvalidInput(f"there is no further workload `{name}`; {did_you_mean(name, names) or 'leave it out'}")
     wanted = [each for each in workloads if each.name not in choices.skip]
     others = [each for each in wanted if not (found.is_ours(each) or bundled.server_in(each))]
-    built = {image for image in found.own_images if builds.has_one(project, image)}
-    apart = [each for each in others if found.is_shared or built.intersection(rendered.repositories(each))]
-    if apart := [each for each in apart if each.name not in choices.keep]:
-        titles = ", ".join(dict.fromkeys(each.title for each in apart))
-        own = Answer("Yes, built", do="give each a score.yaml: ./slipway init ITS-FOLDER --manifests PATH")
-        keep = Answer("Yes, as published", do=f"in one of the services, {project.for_workloads('keep', 'NAME')}")
-        evidence = "another service of yours may build or run them, so they are omitted"
-        draft.question(Topic.PROCESSES, f"Does production need {titles}?", evidence, Answer("No"), own, keep)
+    apart = _of_other_services(draft, found, others)
     wanted = [each for each in wanted if each not in apart]
     servers = bundled.replace_servers(draft, found, wanted, is_shared=bool(apart))
     for each in [each for each in others if each not in apart]:
         draft.note(each.file, each.title, "runs its published image", "its name under `omit` leaves it out")
     return [each for each in wanted if each not in servers]
+
+
+def _of_other_services(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Found]:
+    """Return the workloads that another service of the team may build or run, and ask about them."""
+    project = draft.project
+    built = {image for image in found.own_images if builds.has_one(project, image)}
+    apart = [each for each in workloads if found.is_shared or built.intersection(rendered.repositories(each))]
+    apart = [each for each in apart if each.name not in project.choices.keep]
+    if apart:
+        titles = ", ".join(dict.fromkeys(each.title for each in apart))
+        own = Answer("Yes, built", do="give each a score.yaml: ./slipway init ITS-FOLDER --manifests PATH")
+        keep = Answer("Yes, as published", do=f"in one of the services, {project.for_workloads('keep', 'NAME')}")
+        evidence = "another service of yours may build or run them, so they are omitted"
+        draft.question(Topic.PROCESSES, f"Does production need {titles}?", evidence, Answer("No"), own, keep)
+    return apart
 
 
 def _release(draft: Draft, found: Rendered) -> Data:
@@ -195,7 +203,7 @@ def _refused(draft: Draft, found: Rendered) -> list[Found]:
     """Return the objects that no release takes, and the hooks that are no known migration."""
     refused: dict[str, Found] = {}
     for rendering in found.renderings.values():
-        selected = selection.select(rendering, _setting(draft), (), ())
+        selected = selection.select(rendering, _setting(draft), ())
         subjects = {finding.subject for finding in selected.findings if finding.refuses}
         refused |= {each.title: each for each in selected.others if each.title in subjects}
         hooks = [each for each in selected.kept if each.kind == "Job"]
