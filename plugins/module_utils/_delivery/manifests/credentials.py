@@ -76,24 +76,29 @@ def _supply(container: Any, name: str) -> None:
 
 def _suspects(value: Any, path: KeyPath) -> Iterator[tuple[KeyPath, str]]:
     """Yield the place of each credential, and the name of its variable."""
-    if isinstance(value, list) and path[-1] in ("command", "args"):
+    if isinstance(value, dict):
+        yield from _in_mapping(value, path)
+    elif isinstance(value, list) and path[-1] in ("command", "args"):
         words = list(map(str, value))
         if detector.in_command(words) is detector.Level.NAMED or detector.shape(" ".join(words)):
             yield path, ""
     elif isinstance(value, list):
         for index, each in enumerate(value):
             yield from _suspects(each, (*path, index))
-    elif isinstance(value, dict) and path and path[-1] in _OF_SETTINGS:
-        texts = {key: _decoded(each) if path[-1] == "binaryData" else each for key, each in value.items()}
-        yield from (((*path, key), "") for key, text in texts.items() if _is_credential(key, text))
-    elif isinstance(value, dict) and {"name", "value"} <= value.keys():
-        if _is_credential(value["name"], value["value"]):
-            yield (*path, "value"), str(value["name"])
-    elif isinstance(value, dict):
-        for key, each in value.items():
-            yield from _suspects(each, (*path, key))
     elif isinstance(value, str) and detector.shape(value):
         yield path, ""
+
+
+def _in_mapping(value: Mapping[str, Any], path: KeyPath) -> Iterator[tuple[KeyPath, str]]:
+    if path and path[-1] in _OF_SETTINGS:
+        texts = {key: _decoded(each) if path[-1] == "binaryData" else each for key, each in value.items()}
+        yield from (((*path, key), "") for key, text in texts.items() if _is_credential(key, text))
+    elif {"name", "value"} <= value.keys():
+        if _is_credential(value["name"], value["value"]):
+            yield (*path, "value"), str(value["name"])
+    else:
+        for key, each in value.items():
+            yield from _suspects(each, (*path, key))
 
 
 def _decoded(value: object) -> str:

@@ -44,9 +44,12 @@ def load(setting: Setting, folder: Path, namespace: str, declared: Declared) -> 
         return _judged(renderings, setting, namespace, declared, is_stored=True)
     tree = Tree(folder)
     results = {name: _tried(tree, source, setting, namespace, declared) for name, source in setting.sources.items()}
-    loaded = _judged(results, setting, namespace, declared, tree.is_stored)
-    found = list(loaded.findings)
     rendered = [each for each in results.values() if isinstance(each, Rendering)]
+    once = _hooks_that_run_once(rendered, setting) if tree.is_stored else []
+    setting = replace(setting, omit=(*setting.omit, *(job.title for job in once)))
+    loaded = _judged(results, setting, namespace, declared, tree.is_stored)
+    left_out = (job.warning("is left out, since Helm runs it only once", job.omission) for job in once)
+    found = [*loaded.findings, *dict.fromkeys(left_out)]
     if len(rendered) == len(results):
         found += _idle_omissions(setting, [one for each in rendered for one in (*each.objects, *each.at_install)])
         found += files.unread_folders(tree, setting)
@@ -71,6 +74,12 @@ def described(setting: Setting, folder: Path, declared: Declared) -> dict[str, b
         if finding := next(credentials.in_objects(variants[name]), None):
             raise Refused(finding)
     return {stored_objects.FILE: stored_objects.encode(variants)}
+
+
+def _hooks_that_run_once(renderings: Sequence[Rendering], setting: Setting) -> list[Found]:
+    """A stored service spec may have such a Job. Nobody can omit it there, and it must not stop a rollback."""
+    jobs = [each for rendered in renderings for each in rendered.objects if selection.runs_once(each)]
+    return [job for job in jobs if not setting.omits(job.kind, job.name)]
 
 
 def _rendered(tree: Tree, source: Source, setting: Setting, namespace: str, declared: Declared) -> Rendering:

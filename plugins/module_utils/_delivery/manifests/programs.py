@@ -9,7 +9,7 @@ import json
 import os
 import tempfile
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -51,6 +51,7 @@ class Program:
     name: str
     contents: Mapping[str, bytes]
     file: str
+    sleep: Callable[[float], None] = time.sleep
 
     def run(self, arguments: Sequence[str], zone: str = "UTC", delay: float = 0.0) -> str:
         """Return the output, or raise ``Refused``. ``delay``: the seconds to wait, unless the result is known.
@@ -61,7 +62,7 @@ class Program:
         slot = build_cache.cache_dir() / "rendered" / build_cache.key_of({"command": repr([argv, zone])})
         key = build_cache.key_of({path: hashlib.sha256(each).hexdigest() for path, each in self.contents.items()})
         if (result := _cached(slot, key)) is None:
-            time.sleep(delay)
+            self.sleep(delay)
             result = self._result(argv, zone)
             with suppress(OSError):  # the cache may be read-only
                 files.make_private_folder(slot.parent)

@@ -7,9 +7,8 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, pods, secret_keys, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
@@ -46,23 +45,21 @@ def select(
     rendering: Rendering,
     setting: Setting,
     variables: Collection[str],
-    routed: Collection[str] | None = None,
+    routed: Collection[str] = (),
     with_tests: bool = False,
 ) -> Selection:
     """``variables``: the names of those that score.yaml sets. ``routed``: the paths to which it has routes.
 
     ``with_tests``: the chart's Helm tests are to run.
-    Without ``routed``, there is no score.yaml yet, and only Deployments and jobs of the service's image are kept.
     """
     found = [_in_todays_version(each) for each in rendering.objects if _is_of_release(each, with_tests)]
-    is_known = partial(_is_known if routed is not None else _is_of_program, setting=setting)
-    wanted = _wanted(found, setting, is_known)
-    kept = list(filter(is_known, wanted))
+    wanted = _wanted(found, setting)
+    kept = [each for each in wanted if _is_known(each, setting)]
     others = [each for each in found if each not in kept]
     again = [_in_todays_version(each) for each in rendering.again]
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
-    traffic = _traffic(found, kept, setting, routed or ())
-    findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
+    traffic = _traffic(found, kept, setting, routed)
+    findings += [_refusal(each, traffic) for each in wanted if each not in kept]
     findings += _of_omitted(others, wanted, traffic)
     kept, warnings = _kept_inside(kept, others, traffic)
     findings += warnings
@@ -78,7 +75,7 @@ def select(
 
 def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Setting) -> list[Found]:
     """Return the Deployments that may get the service's requests."""
-    own = [each for each in kept if each.kind == "Deployment" and _is_of_program(each, setting)]
+    own = [each for each in kept if each.kind == "Deployment" and not _has_other_image(each, setting)]
     chosen = [each for each in own if setting.main in ("", each.name)]
     services = [each for each in found if each.kind == "Service"]
     served = [each for each in chosen if any(pods.belongs(service, each) for service in services)]
@@ -197,11 +194,11 @@ def _is_of_release(found: Found, with_tests: bool) -> bool:
     return not _is_test(found) or (with_tests and found.kind not in _TESTS)
 
 
-def _wanted(found: Sequence[Found], setting: Setting, is_known: Callable[[Found], bool]) -> list[Found]:
+def _wanted(found: Sequence[Found], setting: Setting) -> list[Found]:
     """The Service, ConfigMaps, claims, autoscaler and budget of a workload that stays out go with it."""
     named = [each for each in found if not setting.omits(each.kind, each.name)]
     workloads = [each for each in found if pods.template(each)]
-    ours = [each for each in workloads if each in named and is_known(each)]
+    ours = [each for each in workloads if each in named and _is_known(each, setting)]
     served = ((each, [workload for workload in workloads if pods.belongs(each, workload)]) for each in named)
     return [each for each, users in served if not users or any(user in ours for user in users)]
 
@@ -215,19 +212,20 @@ def _is_known(found: Found, setting: Setting) -> bool:
     return found.kind != "Job" or (_MIGRATION in hooks and not _has_other_image(found, setting))
 
 
-def _is_of_program(found: Found, setting: Setting) -> bool:
-    return _is_known(found, setting) and found.kind != "StatefulSet" and not _has_other_image(found, setting)
+def runs_once(found: Found) -> bool:
+    hooks = _hooks(found)
+    return found.kind == "Job" and bool(hooks) and hooks <= _ONCE
 
 
 def _has_other_image(found: Found, setting: Setting) -> bool:
     return bool(pods.containers(pods.spec(found))) and pods.program(found, setting) is None
 
 
-def _refusal(found: Found, setting: Setting, traffic: advice.Traffic) -> Finding:
+def _refusal(found: Found, traffic: advice.Traffic) -> Finding:
     hooks = _hooks(found)
     if found.kind not in shapes.KINDS:
         return advice.refusal(found, traffic)
-    if found.kind == "Job" and hooks and hooks <= _ONCE:
+    if runs_once(found):
         message = f"Helm runs a hook {', '.join(sorted(hooks))} only once, but a migration runs with each release"
         hint = f"if it may run again, write its command under `metadata.slipway.migrate`. In any case, {found.omission}"
         return found.refusal("", message, hint)
@@ -235,8 +233,6 @@ def _refusal(found: Found, setting: Setting, traffic: advice.Traffic) -> Finding
         message = "the only Job of a service is its migration: a hook `pre-upgrade` with the service's image"
         hint = f"if it migrates, write its command under `metadata.slipway.migrate`. In any case, {found.omission}"
         return found.refusal("", message, hint)
-    if _is_known(found, setting):
-        return found.refusal("", f"is no Deployment or job of the image {setting.image}", found.omission)
     return found.refusal("", f"Slipway has no step for the hook {', '.join(sorted(hooks))}", found.omission)
 
 

@@ -12,7 +12,9 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
 from support.own_manifests import chart, claim, deployment, put, render, service, thing
 
 pytestmark = pytest.mark.slow
@@ -126,6 +128,8 @@ def test_nothing_is_lost_in_silence(tmp_path, form, seed):
         assert [word for word in unknown if word not in raised.value.message] == []
         return
     released = render(item).definitions
+    unpacked = Kept(None, tmp_path / "state").unpack(checkout.listed([item], tmp_path)[0].description())
+    assert render({"source": str(unpacked)}).definitions == released
     for written in filter(None, yaml.safe_load_all(output)):
         written["metadata"] = {key: each for key, each in written["metadata"].items() if key == "annotations"}
         same_kind = [each for each in released if each["kind"] == written["kind"]]

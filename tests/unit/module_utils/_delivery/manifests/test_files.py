@@ -128,6 +128,16 @@ def test_stored_objects_of_version_1_still_give_their_deployment(tmp_path: Path)
     assert {"name": "PLACE", "value": "hello"} in now["template"]["spec"]["containers"][0]["env"]
 
 
+def test_a_stored_spec_with_source_files_passes_the_newer_refusals(tmp_path: Path) -> None:
+    seed = thing("Job", "seed", "batch/v1", spec={"template": deployment()["spec"]["template"]})
+    seed["metadata"]["annotations"] = {"helm.sh/hook": "pre-install"}
+    swallowing = yaml.safe_dump(deployment("lost")) + yaml.safe_dump(deployment())
+    put(tmp_path, {".slipway-manifests/0/k8s/seed.yaml": [seed], ".slipway-manifests/0/k8s/web.yaml": swallowing})
+    item = service(tmp_path)
+    assert "Job" not in {each["kind"] for each in render(item).definitions}
+    assert "Job/seed: is left out" in str(check(item).warnings)
+
+
 def test_a_missing_separator_loses_no_object(top: Path) -> None:
     put(top, {"deploy/all.yaml": "".join(map(yaml.safe_dump, [deployment("shop-worker"), deployment()]))})
     assert "write a line --- between them" in refusal(shop(top))
