@@ -267,6 +267,8 @@ class CandidateTrial:
         self._note("The log of the candidate ends with:", asker.log(trial.service, _LOG_LINES))
         if line := comparison.line_to_write(worse, heard.removed):
             self._note("If these pages were removed on purpose, write below metadata.slipway in score.yaml:", [line])
+        if line := comparison.line_for_slower(worse, heard.slower):
+            self._note("If these pages may take that long, write below metadata.slipway in score.yaml:", [line])
 
     def _judge_the_way_back(self, trials: Sequence[Findings], before: Answers, unready: Collection[str]) -> set[str]:
         """Return the running versions whose pages fail on the migrated data."""

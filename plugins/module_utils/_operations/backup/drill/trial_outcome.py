@@ -35,8 +35,16 @@ class TrialOutcome:
             "finished": stamp(now),
             "services": [result.to_json() for result in self.results],
             "unknown": self.unknown,
-            "details": self.shown_details(environ),
+            "details": [*self.shown_details(environ), *self._beside_failures()],
         }
+
+    def _beside_failures(self) -> Iterator[str]:
+        """No plan shows the harms of a version that has failed, but its correction may have them, too."""
+        for result in self.results:
+            texts = [*(harm.text for harm in result.harms), *result.notes]
+            if result.failure and texts:
+                yield f"The trial of {result.service} has also found:"
+                yield from (f"    {text}" for text in texts)
 
     def lines(self, environ: Mapping[str, str]) -> Iterator[str]:
         """A failure has its own message, which ends the run."""

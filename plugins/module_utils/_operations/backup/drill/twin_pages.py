@@ -33,6 +33,10 @@ class Heard:
     def removed(self) -> set[str]:
         return {path for answer in self.answers for path in answer.request.removed}
 
+    @property
+    def slower(self) -> set[str]:
+        return {path for answer in self.answers for path in answer.request.slower}
+
     def worse_than(self, before: Heard, removed: Collection[str] = ()) -> tuple[Sequence[Difference], list[str]]:
         """Return the worse pages, and the paths of further requests that have lost their good answer.
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DEPLOYMENT, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import ServiceTrial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm, ServiceTrial
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import planned, sandbox, services, twins
@@ -120,6 +120,13 @@ def test_a_pipeline_gets_no_log_of_a_candidate(environ, is_shown):
     tried = TrialOutcome("plan", [ServiceTrial("shop", "digest")], details=["ada@example.org"])
     assert ("ada@" in json.dumps(tried.to_json(NOW, environ))) == is_shown
     assert ("ada@" in "".join(tried.lines(environ))) == is_shown
+
+
+def test_a_failed_trial_also_tells_its_losses_and_locks():
+    lost = Harm("loses:shop-db/post", "the migration deletes 3 of the 9 rows of post")
+    result = ServiceTrial("shop", "digest", 2.0, "the candidate is slower", (lost,), (), ("it locks post",))
+    details = TrialOutcome("plan", [result]).to_json(NOW, {"CI": "true"})["details"]
+    assert [line.strip() for line in details[1:]] == [lost.text, "it locks post"]
 
 
 def deploy(api, name, process="", **probes):
