@@ -127,6 +127,8 @@ def test_passwords_are_found_in_files_and_arguments() -> None:
         ("define('DB_PASSWORD', 'hunter2');", Level.NAMED),
         ("- name: DB_PASSWORD\n  value: hunter2", Level.NAMED),
         ("password: |\n  hunter2", Level.NAMED),
+        ("password: >2+\n  hunter2", Level.NAMED),
+        ("pass: |2-\n  $(DB_PASS)", Level.NO),
         ("{password: hunter2}", Level.NAMED),
         ('mysqladmin ping -uroot -p"${MYSQL_ROOT_PASSWORD}"', Level.NO),
         ('redis-cli -a "$password" ping; export TOKEN=$(cat /run/token)', Level.NO),
