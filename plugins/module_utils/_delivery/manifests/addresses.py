@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared, kept_services
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection, main_candidates
@@ -54,28 +54,50 @@ def moved(value: Any, services: Sequence[Found], namespace: str) -> Any:
 
 def check(selection: Selection, setting: Setting, declared: Declared, namespace: str) -> Iterator[Finding]:
     kept = kept_services(selection, setting)
-    settings = _settings(selection, declared)
+    settings = _settings(selection, setting, declared)
     settings = replace(settings, text=moved(settings.text, kept, namespace))
     served = {setting.service, *declared.called, *(each.name for each in kept)}
     for service in (each for each in (*selection.kept, *selection.others) if each.kind == "Service"):
         if service.name not in served and settings.call(service.name):
             hint = _way_to(service, selection, setting)
+            if waiting := ", ".join(_waiting(service, selection, setting, declared)):
+                hint += f". If an init container only waits for it, add {waiting} to `omit`"
             yield service.warning("the files call this name, but the release has no such Service", hint)
         if others := sorted(settings.namespaces_of(service.name) - {namespace}):
             message = f"the files call it in the namespace {', '.join(others)}, but it runs in the environment's"
             yield service.warning(message, f"write only {service.name} as the host, or {_REPLACE}")
 
 
-def _settings(selection: Selection, declared: Declared) -> _Settings:
-    """The variables of score.yaml replace those of the files."""
+def _settings(selection: Selection, setting: Setting, declared: Declared) -> _Settings:
     containers = [one for each in selection.sound for one in pods.containers(pods.spec(each))]
     written = [pair for each in selection.of_kind("ConfigMap") for pair in below(each.body, "data").items()]
-    written += [(each["name"], each.get("value")) for container in containers for each in items(container, "env")]
     variables = [(name, value) for name, value in written if name not in declared.variables]
+    return _of_containers(containers, setting, declared.variables, variables)
+
+
+def _of_containers(
+    containers: Sequence[Mapping[str, Any]],
+    setting: Setting,
+    replaced: Collection[str],
+    more: Sequence[tuple[str, Any]] = (),
+) -> _Settings:
+    """The variables of score.yaml replace those of the files, but only in containers with the service's image."""
+    variables = list(more)
+    for container in containers:
+        gone = replaced if pods.is_own(container, setting) else ()
+        variables += [(each["name"], each.get("value")) for each in items(container, "env") if each["name"] not in gone]
     hosts = [value for name, value in variables if _NAMES_A_HOST.search(name)]
     texts = [value for _, value in variables]
     texts += [container.get(key) for container in containers for key in ("command", "args")]
     return _Settings(hosts, json.dumps(texts))
+
+
+def _waiting(called: Found, selection: Selection, setting: Setting, declared: Declared) -> Iterator[str]:
+    """Yield the entries of `omit` for the init containers that call a Service."""
+    for workload in selection.sound:
+        for container in items(pods.spec(workload), "initContainers"):
+            if _of_containers([container], setting, declared.variables).call(called.name):
+                yield omissions.of_init_container(workload, container["name"])
 
 
 def _way_to(called: Found, selection: Selection, setting: Setting) -> str:

@@ -27,7 +27,9 @@ def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
     for each in found:
         for path, name in _suspects(each.body, ()):
             place = f"{path_text(path)} ({name})" if name else path_text(path)
-            yield each.refusal(place, f"looks like a credential, {_STORED}", ADVICE)
+            as_file = f". If it is mounted, write all its files under `files` there, and {each.omission}"
+            hint = ADVICE + (as_file if each.kind == "ConfigMap" else "")
+            yield each.refusal(place, f"looks like a credential, {_STORED}", hint)
 
 
 def without_replaced(found: Sequence[Found], setting: Setting, variables: Collection[str]) -> list[Found]:
@@ -66,7 +68,7 @@ def _sources_of_variable(container: Mapping[str, Any], name: str) -> list[Mappin
 
 def _supply(container: Any, name: str) -> None:
     """A container with any image gets those variables of score.yaml that it takes from a Secret."""
-    entry = {"name": name, "valueFrom": {"secretKeyRef": {"name": "score.yaml", "key": name}}}
+    entry = {"name": name, "valueFrom": {"secretKeyRef": {"name": pods.OF_SCORE, "key": name}}}
     entries = items(container, "env")
     if any(each.get("name") == name for each in entries):
         container["env"] = [entry if each.get("name") == name else each for each in entries]

@@ -47,8 +47,8 @@ def render(contents: Mapping[str, bytes], source: Source, release: str, with_tes
     chart, visible = source.paths[0], dependencies.unpacked(contents)
     helm = Program("helm", contents, chart)
     arguments = [*_arguments(source, release, with_tests), f"--kube-version={source.kubernetes}"]
-    arguments += [f"--api-versions={_KINDS}", f"--namespace={NAMESPACE}"]
-    findings = list(_of_templates(visible, chart))
+    arguments += [f"--api-versions={_KINDS}", f"--namespace={source.namespace or NAMESPACE}"]
+    findings = list(_of_templates(visible, source))
     try:
         first, of_schema = _validated(helm, [*arguments, _UPGRADE], visible)
     except Refused as failed:
@@ -60,7 +60,8 @@ def render(contents: Mapping[str, bytes], source: Source, release: str, with_tes
         at_install = helm.run([*arguments, _WITHOUT_SCHEMA], _ZONES[0]) if _using(_STEP, visible) else ""
         arguments.append(_UPGRADE)
     delay = 1.0 if _using(_NOW, visible) else 0.0
-    again = helm.run([*arguments, _WITHOUT_SCHEMA, f"--namespace={_OTHER_NAMESPACE}"], _ZONES[1], delay)
+    elsewhere = f"--namespace={source.namespace or _OTHER_NAMESPACE}"
+    again = helm.run([*arguments, _WITHOUT_SCHEMA, elsewhere], _ZONES[1], delay)
     return Outputs(first, again.replace(_OTHER_NAMESPACE, NAMESPACE), at_install, [*findings, *of_schema])
 
 
@@ -103,13 +104,15 @@ def _own_templates(chart: str) -> str:
     return posixpath.normpath(f"{chart}/templates") + "/"
 
 
-def _of_templates(contents: Mapping[str, bytes], chart: str) -> Iterator[Finding]:
-    for path in _using(_LOOKUP, contents, _own_templates(chart)):
+def _of_templates(contents: Mapping[str, bytes], source: Source) -> Iterator[Finding]:
+    own = _own_templates(source.paths[0])
+    for path in _using(_LOOKUP, contents, own):
         message = "`lookup` finds nothing, because the chart is rendered without a cluster"
         yield Finding(path, "", message, "set a value instead", refuses=False)
-    for path in _using(_BY_NAMESPACE, contents, _own_templates(chart)):
+    for path in () if source.namespace else _using(_BY_NAMESPACE, contents, own):
         message = "decides by the name of the namespace, but one rendering serves all environments"
-        yield Finding(path, "", message, "let it decide by a value, and set that under `variants` in score.yaml")
+        hint = "write the name that it expects as `namespace` in score.yaml, below `manifests` and under `variants`"
+        yield Finding(path, "", message, hint)
 
 
 def _of_failed_upgrade(contents: Mapping[str, bytes], chart: str, failure: Finding) -> Iterator[Finding]:

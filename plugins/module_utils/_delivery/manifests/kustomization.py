@@ -109,7 +109,7 @@ def _read(tree: Tree, file: str) -> dict[str, Any]:
 
 
 def _faults(file: str, value: Mapping[str, Any], schema: Schema) -> list[Finding]:
-    return [Finding(file, *fault) for fault in shapes.faults(value, schema, "remove it")]
+    return [Finding(file, each.field, each.message, each.hint) for each in shapes.faults(value, schema, "remove it")]
 
 
 def _references(value: Mapping[str, Any]) -> Iterator[str]:

@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
     addresses,
     credentials,
     files,
+    omissions,
     parts,
     pods,
     rendering,
@@ -51,7 +52,7 @@ def load(setting: Setting, folder: Path, namespace: str, declared: Declared) -> 
     left_out = (job.warning("is left out, since Helm runs it only once", job.omission) for job in once)
     found = [*loaded.findings, *dict.fromkeys(left_out)]
     if len(rendered) == len(results):
-        found += _idle_omissions(setting, [one for each in rendered for one in (*each.objects, *each.at_install)])
+        found += _idle_omissions(setting, rendered)
         found += files.unread_folders(tree, setting)
     return replace(loaded, findings=[replace(each, file=each.file and tree.shown(each.file)) for each in found])
 
@@ -86,9 +87,11 @@ def _rendered(tree: Tree, source: Source, setting: Setting, namespace: str, decl
     rendered = rendering.render(tree, source, setting.release, namespace, declared.helm_tests)
     if tree.is_stored:
         return rendered
-    objects = credentials.without_replaced(rendered.objects, setting, declared.variables)
-    again = credentials.without_replaced(rendered.again, setting, declared.variables)
-    return replace(rendered, objects=objects, again=again)
+    objects, omitted = omissions.applied(rendered.objects, setting.omit)
+    again, _ = omissions.applied(rendered.again, setting.omit)
+    objects = credentials.without_replaced(objects, setting, declared.variables)
+    again = credentials.without_replaced(again, setting, declared.variables)
+    return replace(rendered, objects=objects, again=again, omitted=frozenset(omitted))
 
 
 def _tried(tree: Tree, source: Source, setting: Setting, namespace: str, declared: Declared) -> Rendering | Refused:
@@ -142,17 +145,16 @@ def _with_variants(finding: Finding, names: Sequence[str]) -> Finding:
     return finding if "" in names else replace(finding, message=f"{finding.message} (variant {', '.join(names)})")
 
 
-def _idle_omissions(setting: Setting, found: Sequence[Found]) -> Iterator[Finding]:
+def _idle_omissions(setting: Setting, renderings: Sequence[Rendering]) -> Iterator[Finding]:
+    found = [one for each in renderings for one in (*each.objects, *each.at_install)]
     known = {name for each in found for name in (each.kind, each.title, *_referred(each))}
-    for name in setting.omit:
-        if name not in known:
-            yield Finding(
-                "",
-                "omit",
-                f"{name} matches no object",
-                did_you_mean(name, known) or "remove it",
-                refuses=False,
-            )
+    known |= {entry for each in renderings for entry in each.omitted}
+    for name in (name for name in setting.omit if name not in known):
+        if " " in name:
+            message, hint = "matches no field that can be left out", "copy the entry from a refusal, or remove it"
+        else:
+            message, hint = "matches no object", did_you_mean(name, known) or "remove it"
+        yield Finding("", "omit", f"{name} {message}", hint, refuses=False)
 
 
 def _referred(found: Found) -> Iterator[str]:

@@ -4,19 +4,21 @@
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, schedule, values
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys, shapes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods, secret_keys, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection, main_candidates
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
 Port = tuple[int, int, str]
 """The number for clients, that of the container, and the protocol."""
+ALONE = "a StatefulSet that gets the service's requests can have only one pod"
 _RESERVED = {*labels.COMPONENTS, labels.NEXT, "primary"}
 _LONGEST = {"Deployment": 63, "StatefulSet": 63, "CronJob": 52}
 _LONGEST_SET = 52  # its controller adds a hash, and uses the result as a label
@@ -85,12 +87,13 @@ def assign(selection: Selection, setting: Setting, declared: Declared) -> tuple[
         return None, [main]
     further = [each for each in selection.kept if each.kind in _LONGEST and each is not main]
     sound = {each.title: each for each in selection.sound}
-    named = {_short(each.name, main, setting, _RESERVED): each for each in further}
+    named = _process_names(further, main, setting)
     workloads = {name: sound.get(each.title, each) for name, each in {"": main, **named}.items()}
+    workloads[""], of_templates = _with_plain_claims(workloads[""]) if main.title in sound else (main, [])
     jobs = selection.of_kind("Job")
     users = (*selection.kept, *selection.tests)
     used = [each for each in selection.sound if any(pods.belongs(each, workload) for workload in users)]
-    claims = [each for each in used if each.kind == "PersistentVolumeClaim"]
+    claims = [*(each for each in used if each.kind == "PersistentVolumeClaim"), *of_templates]
     autoscalers = [each for each in selection.of_kind("HorizontalPodAutoscaler") if pods.belongs(each, main)]
     parts = Parts(
         setting=setting,
@@ -117,7 +120,7 @@ def _main(selection: Selection, setting: Setting) -> Found | Finding:
     chosen = main_candidates(selection.kept, found, setting)
     if len(chosen) == 1:
         return chosen[0]
-    own = [each for each in selection.kept if each.kind == "Deployment" and pods.program(each, setting)]
+    own = [each for each in selection.kept if each.kind in pods.LASTING and pods.program(each, setting)]
     if not own:
         containers = (each for workload in found for each in pods.containers(pods.spec(workload)))
         images = sorted({pods.repository(str(each.get("image"))) for each in containers} - {""})
@@ -128,6 +131,20 @@ def _main(selection: Selection, setting: Setting) -> Found | Finding:
     if setting.main:
         return Finding("", "main", f"no single Deployment {setting.main} runs {setting.image}", hint)
     return Finding("", "image", f"several Deployments run {setting.image}", hint)
+
+
+def _with_plain_claims(main: Found) -> tuple[Found, list[Found]]:
+    """A main StatefulSet has a single pod, which a Deployment runs. So each of its templates is a single claim."""
+    templates = pods.claim_templates(main)
+    if not templates:
+        return main, []
+    body = copy.deepcopy(main.body)
+    del body["spec"]["volumeClaimTemplates"]
+    pod = body["spec"]["template"]["spec"]
+    pod["volumes"] = [each for each in pod.get("volumes", ()) if each["name"] not in templates]
+    pod["volumes"] += [{"name": name, "persistentVolumeClaim": {"claimName": name}} for name in templates]
+    claims = [replace(main, body={**each, "kind": "PersistentVolumeClaim"}) for each in templates.values()]
+    return replace(main, body=body), claims
 
 
 def _service_names(selection: Selection, main: Found) -> list[str]:
@@ -153,6 +170,16 @@ def _short(name: str, main: Found, setting: Setting, reserved: Collection[str]) 
     return next((each for each in shortened if each not in (name, "", *reserved)), name)
 
 
+def _process_names(further: Sequence[Found], main: Found, setting: Setting) -> dict[str, Found]:
+    """Add the kind to a name that is taken. The order of the files must not decide which workload keeps it."""
+    names: dict[str, str] = {}
+    for each in sorted(further, key=lambda each: (list(_LONGEST).index(each.kind), each.name)):
+        short = _short(each.name, main, setting, _RESERVED)
+        is_taken = short in _RESERVED or short in names.values()
+        names.setdefault(each.title, f"{short}-{each.kind.lower()}" if is_taken else short)
+    return {names[each.title]: each for each in further}
+
+
 def _same_names(found: Sequence[Found], placed: Collection[Found]) -> Iterator[Finding]:
     for each in found:
         if each not in placed:
@@ -171,14 +198,14 @@ def _budgets(selection: Selection, workloads: Mapping[str, Found]) -> dict[str, 
 def _workloads(parts: Parts, sound: Collection[str]) -> Iterator[Finding]:
     for name, each in parts.workloads.items():
         spec = below(each.body, "spec")
-        if name in _RESERVED:
-            yield each.refusal("", f"Slipway uses the name `{name}` for a process of its own", "rename it")
-        elif name and (fault := values.label_name(f"{parts.setting.service}-{name}", _LONGEST[each.kind])):
-            yield each.refusal("", f"its name in the release {fault.message}", "rename it")
+        if name and (fault := values.label_name(f"{parts.setting.service}-{name}", _LONGEST[each.kind])):
+            yield each.refusal("", f"its name in the release {fault.message}", "rename it, or the service")
         elif each.kind == "StatefulSet" and (fault := values.label_name(each.name, _LONGEST_SET)):
             yield each.refusal("", f"its name {fault.message}", "rename it")
         if not name and spec.get("replicas") == 0:
             yield each.refusal("spec.replicas", "a service can't be scaled to zero", "write 1 or more")
+        elif not name and each.kind == "StatefulSet" and spec.get("replicas", 1) != 1:
+            yield each.refusal("spec.replicas", ALONE, "write 1" + omissions.offer(each, ("spec", "replicas")))
         for key, rule in schedule.RULES.items() if each.title in sound else ():
             if key in spec and (fault := rule(spec[key])):
                 yield each.refusal(f"spec.{key}", *fault)
@@ -216,7 +243,8 @@ def _claims(parts: Parts, declared: Declared, sound: Collection[str]) -> Iterato
             autoscaler = parts.autoscaler if user is parts.main else None
             most = autoscaler.body["spec"]["maxReplicas"] if autoscaler else user.body["spec"].get("replicas", 1)
             if user is not users[0] or user.kind not in pods.LASTING or most > 1:
-                yield user.refusal("", f"only one pod can use the claim {claim.name}", hint)
+                fewer = omissions.offer(user, ("spec", "replicas")) if most > 1 and not autoscaler else ""
+                yield user.refusal("", f"only one pod can use the claim {claim.name}", hint + fewer)
 
 
 def _storage(found: Found) -> Iterator[Finding]:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,6 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 
 LASTING = ("Deployment", "StatefulSet")
 WORKLOADS = (*LASTING, "CronJob", "Job")
+OF_SCORE = "score.yaml"
+"""The name of a Secret that stands for the variables and files of score.yaml."""
 # Controllers set or obey these, for example to take a pod out of the mesh.
 _OF_CONTROLLERS = re.compile(r"pod-template-hash|controller-(uid|revision-hash)|job-name|(.*\.)?istio\.io/.*")
 _RESERVED = re.compile(r"(.*\.)?(slipway\.platform|k8s\.io|kubernetes\.io|fluxcd\.io|argoproj\.io)/.*")
@@ -41,9 +43,13 @@ class Supply:
     keys: Mapping[tuple[str, str], str]
 
 
+def template_path(found: Found) -> tuple[str, ...]:
+    is_nested = below(found.body, "spec", "jobTemplate", "spec")
+    return ("spec", "jobTemplate", "spec", "template") if is_nested else ("spec", "template")
+
+
 def template(found: Found) -> Mapping[str, Any]:
-    spec = below(found.body, "spec", "jobTemplate", "spec") or below(found.body, "spec")
-    return below(spec, "template")
+    return below(found.body, *template_path(found))
 
 
 def spec(found: Found) -> Mapping[str, Any]:
@@ -154,8 +160,8 @@ def entry_of(variable: Mapping[str, Any]) -> tuple[str, str] | None:
 
 def check(found: Found, setting: Setting, supply: Supply) -> Iterator[Finding]:
     """Judge a workload. It may have the wrong shape, so that all its faults come in one list."""
-    yield from _metadata(found, "metadata", below(found.body, "metadata"))
-    yield from _metadata(found, "template.metadata", below(template(found), "metadata"))
+    yield from _metadata(found, "metadata", ["metadata"])
+    yield from _metadata(found, "template.metadata", [*template_path(found), "metadata"])
     yield from _references(found, supply)
     yield from _secrets(found, setting)
     for container in containers(spec(found)):
@@ -165,16 +171,21 @@ def check(found: Found, setting: Setting, supply: Supply) -> Iterator[Finding]:
         yield from _plain_variables(found, container, setting, supply)
 
 
-def _metadata(found: Found, field: str, metadata: Mapping[str, Any]) -> Iterator[Finding]:
-    for key, value in below(metadata, "labels").items():
+def _metadata(found: Found, field: str, path: Sequence[str]) -> Iterator[Finding]:
+    def omission(*keys: str) -> str:
+        return f'. Or add "{found.title} {".".join((*path, *keys))}" to `omit`'
+
+    for key, value in below(found.body, *path, "labels").items():
         is_reserved = _RESERVED.fullmatch(key) and not key.startswith("app.kubernetes.io/")
         if is_reserved or _OF_CONTROLLERS.fullmatch(key):
-            yield found.refusal(f"{field}.labels", f"`{key}` is a label that a controller obeys", shapes.PATCH)
+            hint = shapes.PATCH + omission("labels", key)
+            yield found.refusal(f"{field}.labels", f"`{key}` is a label that a controller obeys", hint)
         elif key != labels.VERSION and (fault := values.label_key(key) or values.label_value(str(value))):
             yield found.refusal(f"{field}.labels", *fault)
-    for key in below(metadata, "annotations"):
+    for key in below(found.body, *path, "annotations"):
         if _RESERVED.fullmatch(key) and key not in _OF_PEOPLE:
-            yield found.refusal(f"{field}.annotations", f"`{key}` steers Kubernetes or the release", "remove it")
+            hint = "remove it" + omission("annotations", key)
+            yield found.refusal(f"{field}.annotations", f"`{key}` steers Kubernetes or the release", hint)
         elif fault := values.label_key(key):
             yield found.refusal(f"{field}.annotations", *fault)
 
@@ -184,11 +195,8 @@ def _references(found: Found, supply: Supply) -> Iterator[Finding]:
     pod = spec(found)
     for name in (str(each.get("name")) for each in _whole_config_maps(pod)):
         if name not in supply.config_maps:
-            yield found.refusal(
-                "",
-                f"uses the ConfigMap {name}, which the files lack",
-                "add it, or remove the reference",
-            )
+            hint = f"add it. Or write its `variables` or `files` in score.yaml, and add ConfigMap/{name} to `omit`"
+            yield found.refusal("", f"uses the ConfigMap {name}, which the files lack", hint)
     for name in claim_names(pod):
         if name not in supply.claims:
             yield found.refusal("", f"uses the claim {name}, which the files lack", "add its PersistentVolumeClaim")
@@ -200,7 +208,7 @@ def _references(found: Found, supply: Supply) -> Iterator[Finding]:
 
 def _secrets(found: Found, setting: Setting) -> Iterator[Finding]:
     for field, name in secret_names(spec(found)):
-        if not setting.omits("Secret", name):
+        if name != OF_SCORE and not setting.omits("Secret", name):
             instead = "set its values with `metadata.slipway.secrets`, `variables` or `files` in score.yaml"
             instead = "Slipway adds that of the environment's registry" if field == "imagePullSecrets" else instead
             hint = f"{instead}. Add Secret/{name} to `omit`, which removes this reference"

@@ -27,12 +27,14 @@ class Rendering:
     """``again``: the objects of a second rendering, which must be the same.
 
     ``at_install``: those that a chart has only, or differently, when it is installed.
+    ``omitted``: the entries of `omit` that have removed a field.
     """
 
     objects: list[Found]
     again: list[Found]
     warnings: tuple[Finding, ...] = ()
     at_install: tuple[Found, ...] = ()
+    omitted: frozenset[str] = frozenset()
 
 
 def render(tree: Tree, source: Source, release: str, namespace: str, with_tests: bool = False) -> Rendering:

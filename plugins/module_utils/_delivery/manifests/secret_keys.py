@@ -66,7 +66,7 @@ def missing(workload: Found, setting: Setting, supply: pods.Supply) -> Iterator[
             hint = "list those that it needs under `metadata.slipway.secrets` in score.yaml, or under `variables`"
             yield workload.warning(f"{subject} does not get {', '.join(lacking)}", hint)
         for name, _ in _whole_secrets(container):
-            if setting.omits("Secret", name):
+            if name != pods.OF_SCORE and setting.omits("Secret", name):
                 hint = "add that Secret to the files with empty values, or name each variable under `env`"
                 yield workload.warning(f"{subject} gets nothing of the Secret {name}, whose keys are unknown", hint)
 

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, pods, secret_keys, shapes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, omissions, pods, secret_keys, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
@@ -74,9 +74,10 @@ def select(
 
 
 def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Setting) -> list[Found]:
-    """Return the Deployments that may get the service's requests."""
-    own = [each for each in kept if each.kind == "Deployment" and not _has_other_image(each, setting)]
-    chosen = [each for each in own if setting.main in ("", each.name)]
+    """Return the Deployments that may get the service's requests; without any, the StatefulSets."""
+    own = [each for each in kept if each.kind in pods.LASTING and not _has_other_image(each, setting)]
+    named = [each for each in own if setting.main in ("", each.name)]
+    chosen = [each for each in named if each.kind == "Deployment"] or named
     services = [each for each in found if each.kind == "Service"]
     served = [each for each in chosen if any(pods.belongs(service, each) for service in services)]
     return served or chosen
@@ -85,10 +86,19 @@ def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Sett
 def _with_right_shape(kept: Sequence[Found]) -> tuple[list[Found], list[Finding]]:
     sound, findings = [], []
     for each in kept:
-        faults = [each.refusal(*fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
+        faults = [_of_shape(each, fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
         findings += faults
         sound += [] if faults else [replace(each, body=shapes.without_empty(each.body, shapes.KINDS[each.kind]))]
     return sound, findings
+
+
+def _of_shape(found: Found, fault: shapes.Fault) -> Finding:
+    path = fault.removable
+    hint = fault.hint + (omissions.offer(found, path) if path else "")
+    if "initContainers" in path and "securityContext" in path:
+        container = path[: path.index("initContainers") + 2]
+        hint += f"{omissions.offer(found, container)} if it only makes a volume writable, which Slipway does"
+    return found.refusal(fault.field, fault.message, hint)
 
 
 def _kept_inside(
@@ -127,7 +137,7 @@ def _tests(objects: Sequence[Found], setting: Setting, supply: pods.Supply) -> t
     sound, findings, shape = [], [], shapes.KINDS["Job"]
     for test in sorted(wanted, key=lambda each: (_weight(each), each.name)):
         job = _as_job(test)
-        faults = [job.refusal(*fault) for fault in shapes.faults(job.body, shape)]
+        faults = [job.refusal(fault.field, fault.message, fault.hint) for fault in shapes.faults(job.body, shape)]
         faults += pods.check(job, setting, supply)
         if "test-failure" in _hooks(test):
             faults.append(job.refusal("", "Helm 3 has no hook test-failure", test.omission))

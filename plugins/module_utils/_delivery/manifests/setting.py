@@ -32,11 +32,15 @@ _SOURCE: Schema = {
     "chart": _PLACE,
     "values": _PLACES,
     "kubernetes": text('a version in quotes, for example "1.33"', pattern=r"^1\.[0-9]{2}(\.[0-9]{1,3})?$"),
+    "namespace": text("the name of a namespace", pattern=r"^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"),
     "kustomize": _PLACE,
     "files": {"if": {"type": "array"}, "then": _PLACES, "else": _PLACE},
 }
 _TOOLS = [tool.value for tool in Tool]
-_OMITTED = text("a kind, or a kind and a name, for example Secret/db", pattern=r"^[A-Z][A-Za-z0-9]*(/[^/\s]+)?$")
+_OMITTED = text(
+    "a kind or an object, perhaps with a field, for example Secret/db or Deployment/shop spec.replicas",
+    pattern=r"^[A-Z][A-Za-z0-9]*(/[^/\s]+)?( \S+)?$",
+)
 SCHEMA = mapping(
     {
         **_SOURCE,
@@ -56,12 +60,16 @@ SCHEMA = mapping(
 
 @dataclass(frozen=True)
 class Source:
-    """The input of a rendering. Paths are normalised, and relative to the folder of score.yaml."""
+    """The input of a rendering. Paths are normalised, and relative to the folder of score.yaml.
+
+    ``namespace``: the name that a chart sees in every environment; "" for that of each environment.
+    """
 
     tool: Tool
     paths: tuple[str, ...]
     values: tuple[str, ...] = ()
     kubernetes: str = KUBERNETES
+    namespace: str = ""
 
 
 @dataclass(frozen=True)
@@ -105,4 +113,7 @@ def _source(written: Mapping[str, Any], variant: Mapping[str, Any]) -> Source:
     paths = [places] if isinstance(places, str) else places
     values = variant.get("values", written.get("values", ()))
     kubernetes = variant.get("kubernetes", written.get("kubernetes", KUBERNETES))
-    return Source(tool, tuple(map(posixpath.normpath, paths)), tuple(map(posixpath.normpath, values)), kubernetes)
+    # A variant inherits no namespace: staging would get the decisions for production without a word.
+    namespace = (variant or written).get("namespace", "")
+    normal_paths, normal_values = (tuple(map(posixpath.normpath, each)) for each in (paths, values))
+    return Source(tool, normal_paths, normal_values, kubernetes, namespace)

@@ -9,14 +9,16 @@ score.yaml. Pods follow https://kubernetes.io/docs/concepts/security/pod-securit
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import path_text
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, path_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema, mapping, text, whole
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.validator import deviations
 
 PATCH = "remove it; if the service needs it, an administrator can set it with slipway_patches"
 _RESTRICTED = 'the namespace enforces the Pod Security Standard "restricted"'
+_REMOVABLE: Schema = {"x-removable": 0}
+_WITH_ITS_PARENT: Schema = {"x-removable": 1}
 _TYPES = {"object": "a map", "array": "a list", "string": "a text in quotes", "boolean": "true or false"}
 
 
@@ -24,21 +26,34 @@ def listed(item: Schema, **more: Any) -> Schema:
     return {"type": "array", "items": item, **more}
 
 
-def faults(value: Any, schema: Schema, advice: str = PATCH) -> Iterator[tuple[str, str, str]]:
-    """Yield field, message and advice for each deviation. They quote no value, since that may be a credential."""
+class Fault(NamedTuple):
+    """``removable``: the path of the field whose removal corrects it; empty if that is no way out."""
+
+    field: str
+    message: str
+    hint: str
+    removable: KeyPath = ()
+
+
+def faults(value: Any, schema: Schema, advice: str = PATCH) -> Iterator[Fault]:
+    """Yield a fault for each deviation. They quote no value, since that may be a credential."""
     for error in deviations(value, schema):
         path = tuple(error.absolute_path)
+        # The rule's own field, or the one above that can't do without it.
+        removable = path[: len(path) - error.schema["x-removable"]] if "x-removable" in error.schema else ()
         if error.validator == "additionalProperties":
             for key in sorted(set(error.instance) - set(error.schema["properties"]), key=str):
                 if error.instance[key] not in ([], {}, "") or not error.schema.get("x-empty"):
                     hint = error.schema.get("x-unknown", {}).get(key, error.schema.get("x-other", advice))
-                    yield path_text((*path, str(key))), "is not among the fields that Slipway accepts", hint
+                    own = (*path, str(key))
+                    gone = own if hint.startswith("remove") else removable
+                    yield Fault(path_text(own), "is not among the fields that Slipway accepts", hint, gone)
         elif error.validator == "required":
             missing = [key for key in error.schema["required"] if key not in error.instance]
-            yield from ((path_text((*path, key)), "is missing", "add it") for key in missing)
+            yield from (Fault(path_text((*path, key)), "is missing", "add it") for key in missing)
         else:
             expected = error.schema.get("x-expected") or _TYPES.get(str(error.schema.get("type")), "another value")
-            yield path_text(path), "has a value that Slipway does not accept", f"write {expected}"
+            yield Fault(path_text(path), "has a value that Slipway does not accept", f"write {expected}", removable)
 
 
 def without_empty(value: Any, schema: Schema) -> Any:
@@ -57,8 +72,9 @@ def _fields(properties: Schema, *required: str, other: str = PATCH, unknown: dic
 
 
 def _one_of(*values: Any, why: str = "") -> Schema:
+    """``why``: the rule that forbids Kubernetes' other values. Without the field, an object obeys it."""
     words = " or ".join(str(value).lower() if isinstance(value, bool) else value for value in values if value != "")
-    return {"enum": list(values), "x-expected": f"{words}: {why}" if why else words}
+    return {"enum": list(values), "x-expected": f"{words}: {why}" if why else words, **(_REMOVABLE if why else {})}
 
 
 def _all(schema: Schema, *names: str) -> Schema:
@@ -88,21 +104,23 @@ _SELECTOR = _fields({"matchLabels": _TEXT_MAP, "matchExpressions": listed(_EXPRE
 _OF_TEMPLATES: Schema = {"name": _TEXT, "namespace": _TEXT, "labels": _TEXT_MAP, "annotations": _TEXT_MAP}
 _METADATA = _fields(_OF_TEMPLATES | {"name": _NAME}, "name", other="remove it")
 
-_USER: Schema = whole(1, 2**31 - 1) | {"x-expected": f"a user's number other than 0: {_RESTRICTED}"}
+_USER: Schema = whole(1, 2**31 - 1) | _REMOVABLE | {"x-expected": f"a user's number other than 0: {_RESTRICTED}"}
+_PROFILE = _one_of("RuntimeDefault", why=_RESTRICTED) | _WITH_ITS_PARENT
+_ADDED = listed(_one_of("NET_BIND_SERVICE", why=_RESTRICTED) | _WITH_ITS_PARENT)
 _SECURITY: Schema = {
     "runAsNonRoot": _one_of(True, why=_RESTRICTED),
     "runAsUser": _USER,
     "runAsGroup": _NUMBER,
-    "seccompProfile": _fields({"type": _one_of("RuntimeDefault", why=_RESTRICTED)}, "type", other="remove it"),
+    "seccompProfile": _fields({"type": _PROFILE}, "type", other="remove it"),
 }
-_DROPPED = listed(_TEXT, contains={"const": "ALL"}) | {"x-expected": f"[ALL]: {_RESTRICTED}"}
+_DROPPED = listed(_TEXT, contains={"const": "ALL"}) | _REMOVABLE | {"x-expected": f"[ALL]: {_RESTRICTED}"}
 _CONTAINER_SECURITY = _fields(
     {
         **_SECURITY,
         **_all(_OFF, "privileged", "allowPrivilegeEscalation"),
         "readOnlyRootFilesystem": _FLAG,
         "procMount": _one_of("Default", why=_RESTRICTED),
-        "capabilities": _fields({"drop": _DROPPED, "add": listed(_one_of("NET_BIND_SERVICE", why=_RESTRICTED))}),
+        "capabilities": _fields({"drop": _DROPPED, "add": _ADDED}),
     },
     other="remove it",
 )
@@ -178,7 +196,7 @@ _VOLUME_SOURCES: Schema = {
     "persistentVolumeClaim": _fields({"claimName": _TEXT, "readOnly": _FLAG}, "claimName"),
 }
 _VOLUME = _fields({"name": _LABEL, **_VOLUME_SOURCES}, "name", other=f"use one of {', '.join(_VOLUME_SOURCES)}")
-_VOLUME |= {"maxProperties": 2, "x-expected": "a name and a single source"}
+_VOLUME |= _REMOVABLE | {"maxProperties": 2, "x-expected": "a name and a single source"}
 
 _TERM = _fields({"labelSelector": _SELECTOR, "topologyKey": _TEXT, "matchLabelKeys": _TEXTS}, "topologyKey")
 _POD_AFFINITY = _fields(
@@ -206,8 +224,8 @@ _POD = _fields(
         **_all(_OFF, "hostNetwork", "hostPID", "hostIPC"),
         **_all(_FLAG, "enableServiceLinks", "shareProcessNamespace"),
         "terminationGracePeriodSeconds": whole(0, 3600),
-        "dnsPolicy": _one_of("ClusterFirst"),
-        "schedulerName": _one_of("default-scheduler"),
+        "dnsPolicy": _one_of("ClusterFirst") | _REMOVABLE,
+        "schedulerName": _one_of("default-scheduler") | _REMOVABLE,
         "nodeSelector": _TEXT_MAP,
         "affinity": _fields(
             {"nodeAffinity": {"type": "object"}, **_all(_POD_AFFINITY, "podAffinity", "podAntiAffinity")},
@@ -248,7 +266,7 @@ _SERVICE: Schema = {
     "clusterIP": _one_of("None", "", why="the cluster chooses the address"),
     "publishNotReadyAddresses": _FLAG,
     "sessionAffinity": _one_of("None", "ClientIP"),
-    "internalTrafficPolicy": _one_of("Cluster"),
+    "internalTrafficPolicy": _one_of("Cluster") | _REMOVABLE,
 }
 _USAGE = _fields(
     {"name": _TEXT, "container": _TEXT, "target": {"type": "object"}},
@@ -286,7 +304,8 @@ _CLAIM_TEMPLATE: Schema = {
     "status": {},
 }
 _EVERY_POD = "a release must replace every pod"
-_STEPS = _fields({"maxUnavailable": _NUMBER_OR_TEXT, "partition": whole(0, 0) | {"x-expected": f"0: {_EVERY_POD}"}})
+_PARTITION = whole(0, 0) | _REMOVABLE | {"x-expected": f"0: {_EVERY_POD}"}
+_STEPS = _fields({"maxUnavailable": _NUMBER_OR_TEXT, "partition": _PARTITION})
 _STATEFUL_SET: Schema = {
     **{key: each for key, each in _DEPLOYMENT.items() if key not in ("strategy", "progressDeadlineSeconds")},
     "serviceName": _TEXT,

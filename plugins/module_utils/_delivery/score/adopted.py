@@ -72,8 +72,9 @@ def _services(service: Context) -> Iterator[Manifest]:
     for found in (each for each in parts.services if each.name != service.name):
         written = found.body["spec"]
         further = selector(service.name, "process") | _membership(found)
+        further |= _chosen(written["selector"], [labels.POD_NAME])
         chosen = service.selector() if pods.belongs(found, parts.main) else further
-        spec = _chosen(written, _OF_SERVICES) | {"selector": chosen | _chosen(written["selector"], [labels.POD_NAME])}
+        spec = _chosen(written, _OF_SERVICES) | {"selector": chosen}
         ports = [{"protocol": "TCP", "targetPort": port["port"], **port} for port in written.get("ports", ())]
         spec |= {"type": "ClusterIP", **({"ports": ports} if ports else {})}
         metadata = service.metadata(found.name, labels.INSIDE)
@@ -116,10 +117,14 @@ def _workload(service: Context, context: Context, ours: Manifest, owner: Found) 
     metadata = _metadata(ours["metadata"], owner.body["metadata"])
     metadata["annotations"] = metadata.get("annotations", {}) | {labels.WRITTEN_IN: owner.file}
     is_alone = _is_alone(context, owner)
-    if owner.kind == "StatefulSet":
+    if owner.kind == "StatefulSet" and context.process:
         spec = _stateful(context, ours["spec"], owner) | {"template": template}
         return ours | {"kind": owner.kind, "metadata": metadata | {"name": owner.name}, "spec": spec}
-    if owner.kind == "Deployment":
+    if owner.kind == "StatefulSet":  # the main one: its single pod keeps its address, and never runs twice
+        template["spec"] |= {"hostname": f"{owner.name}-0"}
+        template["spec"] |= {"subdomain": written["serviceName"]} if written.get("serviceName") else {}
+        is_alone = True
+    if owner.kind in pods.LASTING:
         wanted = {"type": "Recreate"} if is_alone else written.get("strategy", {})
         strategy = _strategy(ours["spec"]["strategy"], wanted)
         changed = _chosen(written, _OF_DEPLOYMENTS) | {"strategy": strategy, "template": template}

@@ -46,7 +46,7 @@ def complete(
             completed.append((workload, service))
             continue
         loaded = load.load(written, workload.folder, namespace, _declared(workload))
-        findings = [*loaded.findings, *_of_inventory(written, service)]
+        findings = [*loaded.findings, *_of_inventory(written, service), *_of_scaling(loaded, service)]
         if refusing := [each for each in findings if each.refuses]:
             problems += _placed(workload, refusing)
             continue
@@ -97,6 +97,12 @@ def _of_inventory(written: setting.Setting, service: Service) -> Iterator[Findin
     if (strategy := service.rollout.get("strategy", "rolling")) != "rolling":
         message = f"a service with its own manifests can't have the strategy {strategy}, which slipway_services names"
         yield Finding("", "", message, "write strategy: rolling there")
+
+
+def _of_scaling(loaded: load.Loaded, service: Service) -> Iterator[Finding]:
+    found = loaded.variants.get(service.variant)
+    if found and found.main.kind == "StatefulSet" and (service.autoscaling or (service.replicas or 1) > 1):
+        yield Finding("", "", parts.ALONE, "remove `replicas` and `autoscaling` from its item of slipway_services")
 
 
 def _other_name(workload: Workload, found: Parts) -> list[Problem]:
@@ -223,4 +229,5 @@ def _service(service: Service, found: Parts) -> Service:
     """The inventory's number of pods comes first, then that of an autoscaler, then the Deployment's."""
     if service.replicas or found.autoscaler or service.autoscaling:
         return service
-    return replace(service, replicas=found.main.body["spec"].get("replicas"))
+    usual = 1 if found.main.kind == "StatefulSet" else None
+    return replace(service, replicas=found.main.body["spec"].get("replicas", usual))

@@ -66,7 +66,7 @@ def _setting(document: Document, written: Mapping[str, Any]) -> Iterator[Problem
             "write one such as ghcr.io/acme/shop",
         )
     tool = setting.tool_of(written)
-    of_helm = () if tool is setting.Tool.HELM else ("values", "release", "kubernetes")
+    of_helm = () if tool is setting.Tool.HELM else ("values", "release", "kubernetes", "namespace")
     foreign = {*of_helm, *(each.value for each in setting.Tool if each is not tool)}
     variants = {(*setting.PATH, "variants", name): each for name, each in written.get("variants", {}).items()}
     for path, keys in ((setting.PATH, written), *variants.items()):

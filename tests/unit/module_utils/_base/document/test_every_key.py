@@ -136,7 +136,7 @@ metadata:
   slipway:
     manifests:
       {chart: chart, image: registry.example.com/acme/board, release: news, main: news-web, omit: [Ingress],
-       kubernetes: "1.33", variants: {prod: {values: [values-prod.yaml]}}}
+       kubernetes: "1.33", namespace: news, variants: {prod: {values: [values-prod.yaml]}}}
     smoke: {helmTests: true}
 containers: {web: {image: "."}}
 service: {ports: {http: {port: 80, targetPort: 8080}}}
@@ -239,6 +239,8 @@ def own_manifests(folder: Path, text: str) -> Outcome:
         pytest.skip("the pinned Helm or Kustomize is not available on this machine")
     shutil.copytree(BOARD, folder, dirs_exist_ok=True)
     (folder / "chart/templates/test.yaml").write_text(HELM_TEST)
+    with (folder / "chart/templates/settings.yaml").open("a") as settings:
+        settings.write("  SEEN: {{ .Capabilities.KubeVersion }} in {{ .Release.Namespace }}\n")
     item = write(folder, text)
     info = gather([item], "hello", "localhost", folder, [])
     variants = loaded(text)["metadata"].get("slipway", {}).get("manifests", {}).get("variants", {})

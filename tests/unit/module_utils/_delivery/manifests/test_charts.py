@@ -137,6 +137,16 @@ def test_a_chart_that_decides_by_its_namespace_is_refused(tmp_path):
     assert "under `variants`" in refusal(chart(tmp_path, {"web.yaml": with_annotation('ne .Release.Namespace "prod"')}))
 
 
+def test_each_variant_must_name_the_namespace_that_its_chart_expects(tmp_path):
+    templates = {"web.yaml": with_annotation('ne .Release.Namespace "prod"')}
+    inheriting = chart(tmp_path, templates, namespace="test", variants={"prod": {"kubernetes": "1.33"}})
+    assert "(variant prod)" in refusal(inheriting)
+    item = chart(tmp_path, templates, namespace="test", variants={"prod": {"namespace": "prod"}})
+    for variant, note in (("", "true"), ("prod", "false")):
+        metadata = score.only(render(item | {"variant": variant}), "Deployment")["metadata"]
+        assert (metadata["annotations"]["note"], metadata["namespace"]) == (note, "hello")
+
+
 def test_tricks_for_a_restart_need_no_edit(tmp_path):
     web, job = deployment(), thing("Job", "NAME", "batch/v1", spec={"template": deployment()["spec"]["template"]})
     web["spec"]["template"]["metadata"]["annotations"] = {"roll": "ROLL", "sum": "SUM", "team": "shop"}
