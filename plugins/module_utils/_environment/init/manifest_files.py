@@ -28,7 +28,7 @@ _PRODUCTION = ("prod", "production")
 _CHART = "Chart.yaml"
 _YAML = (".yaml", ".yml")
 _KEYS_OF_AN_OBJECT = [re.compile(rf"""\b{key}["']?\s*:""") for key in ("apiVersion", "kind", "metadata")]
-_DEPLOYMENT = re.compile(r"""\bkind["']?\s*:\s*["']?Deployment\b""")
+_DEPLOYMENT = re.compile(r"""\bkind["']?\s*:\s*["']?(?:Deployment|StatefulSet)\b""")
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ def find(folder: Folder, top: str = ".") -> list[Candidate]:
     return [
         *(candidate for chart in charts for candidate in _chart(folder, chart)),
         *_overlays(overlays),
-        *(candidate for each in deployed for candidate in _plain(folder, each)),
+        *(candidate for each in deployed for candidate in _alternatives(folder, each)),
     ]
 
 
@@ -128,13 +128,29 @@ def _groups(folder: Folder, files: Sequence[str]) -> Iterator[list[str]]:
     """Yield the files that are applied together: those of a top folder, unless its folders repeat a Deployment."""
     for top in dict.fromkeys(map(_top, files)):
         own = [file for file in files if _top(file) == top]
-        places: dict[tuple[str, str], set[str]] = {}
-        for file in own:
-            for deployment in [each for each in folder.documents(file) if below(each).get("kind") == "Deployment"]:
-                name = str(below(deployment, "metadata").get("name"))
-                places.setdefault((_variant(file), name), set()).add(posixpath.dirname(file))
-        repeating = sorted({place for same in places.values() if len(same) > 1 for place in same})
+        places = [set(map(posixpath.dirname, same)) for same in _by_deployment(folder, own)]
+        repeating = sorted({place for same in places if len(same) > 1 for place in same})
         yield from [[file for file in own if _is_below(file, [place])] for place in repeating] or [own]
+
+
+def _by_deployment(folder: Folder, files: Sequence[str]) -> list[list[str]]:
+    """Return the files that define each Deployment of an environment."""
+    defining: dict[tuple[str, str], list[str]] = {}
+    for file in files:
+        deployments = [each for each in folder.documents(file) if below(each).get("kind") == "Deployment"]
+        for name in {str(below(each, "metadata").get("name")) for each in deployments}:
+            defining.setdefault((_variant(file), name), []).append(file)
+    return sorted(defining.values())
+
+
+def _alternatives(folder: Folder, files: Sequence[str]) -> Iterator[Candidate]:
+    """Files that define the same Deployment exclude each other. The name of each chooses it, with all the rest."""
+    rivals = next((same for same in _by_deployment(folder, files) if same[1:]), [])
+    for rival in rivals:
+        chosen = [file for file in files if file == rival or file not in rivals]
+        yield from (replace(each, path=rival) for each in _plain(folder, chosen))
+    if not rivals:
+        yield from _plain(folder, files)
 
 
 def _top(file: str) -> str:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import bundled, commands, leftovers, losses, production, rendered, scripts
@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 _STAYS = "your files decide what runs, so init can't leave it out, and `local` runs it, too"
-_REMOVE = Answer("No", do="remove that step from your files or from the image, before the first deploy")
+_REMOVE = "remove that step from your files or from the image, before the first deploy"
 
 
 @dataclass(frozen=True)
@@ -35,6 +35,12 @@ class _Container:
     @property
     def title(self) -> str:
         return f"the container {self.fields.get('name')} of {self.workload.title}"
+
+    @property
+    def omission(self) -> str:
+        """The end of an answer that leaves an init container out."""
+        entry = omissions.of_init_container(self.workload, self.fields.get("name"))
+        return "" if self.lasts else f". To leave the whole container out, add {entry} to `omit`"
 
 
 def ask(draft: Draft, found: Rendered, kept: Sequence[Found]) -> None:
@@ -65,9 +71,10 @@ def _ask_about_data(draft: Draft, found: Rendered, containers: Sequence[_Contain
         for step in _unknown_steps(_seen_from(draft, found, container), container):
             first_to_run.setdefault(step, container.title)
     for title in dict.fromkeys(first_to_run.values()):
+        remove = Answer("No", do=_REMOVE + next(each.omission for each in containers if each.title == title))
         steps = losses.summary([step for step, first in first_to_run.items() if first == title])
         evidence = f"{steps}; {losses.UNKNOWN}; {_STAYS}"
-        draft.question(Topic.DATA, f"Should {title} run that step?", evidence, _REMOVE, Answer(losses.KEEPS_THE_DATA))
+        draft.question(Topic.DATA, f"Should {title} run that step?", evidence, remove, Answer(losses.KEEPS_THE_DATA))
 
 
 def _ask_about_hosts(draft: Draft, found: Rendered, container: _Container) -> None:
@@ -87,7 +94,7 @@ def _ask_about_hosts(draft: Draft, found: Rendered, container: _Container) -> No
         if places := [place for place, text in texts.items() if pattern.search(text)]:
             evidence = f"{losses.summary(places)} names the omitted {server.type}, so it would wait for ever, or fail"
             do = "remove a wait from your files, since the resource is ready before each release. Let any other use "
-            do += f"read a variable, and set that to {draft.output(server, 'host')}"
+            do += f"read a variable, and set that to {draft.output(server, 'host')}{container.omission}"
             text = f"Does {container.title} call the old {server.type}?"
             draft.question(Topic.DATA, text, evidence, Answer("Yes", do=do), Answer("No"))
 

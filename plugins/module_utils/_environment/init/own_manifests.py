@@ -58,7 +58,7 @@ def describe(project: Project, name: str) -> Draft | None:
     found = candidate and shared_manifests.read(project, candidate, name, project.choices.image)
     if not candidate or not found:
         if path := project.choices.manifests:
-            why = "has no Deployment whose image may be the application's"
+            why = "has no Deployment or StatefulSet whose image may be the application's"
             raise InvalidInput(f"{path} {why}; name other files, or leave them out by --manifests none")
         return None
     project.choices = replace(project.choices, manifests=candidate.path)  # a command for a subfolder needs it
@@ -104,7 +104,7 @@ def _image(draft: Draft, found: Rendered, build: Data) -> None:
         return
     targets = [str(port["targetPort"]) for port in draft.ports.values()]
     building.image(draft, {"build": build, "expose": targets[:1]}, [])
-    if not any("runAsUser" in below(each, "securityContext") for each in (found.program, pods.spec(found.main))):
+    if not any(below(each, "securityContext").get("runAsUser") for each in (found.program, pods.spec(found.main))):
         building.user(draft, {})
     draft.container = {"image": "."}  # the team's files have the probes and limits
     draft.ours = {key: value for key, value in draft.ours.items() if key in ("build", "user", "writable")}
@@ -122,7 +122,7 @@ def _image(draft: Draft, found: Rendered, build: Data) -> None:
 def _objects(draft: Draft, found: Rendered) -> None:
     key: Data = _source(found.sources[""]) | {"image": found.image} | _release(draft, found)
     draft.ours = {setting.KEY: key, **draft.ours}
-    if len({each.name for each in found.production if each.kind == "Deployment" and found.is_ours(each)}) > 1:
+    if len({each.name for each in found.production if each.kind in pods.LASTING and found.is_ours(each)}) > 1:
         key["main"] = found.main.name
         if not draft.project.choices.main:
             draft.guess((*setting.PATH, "main"), "the main Deployment", f"{found.main.name} seems to get the requests")
@@ -296,7 +296,7 @@ def _offer_waiver(draft: Draft, findings: Sequence[Finding]) -> None:
 
 def _make_safe(draft: Draft, found: Rendered, own: Sequence[Found]) -> None:
     """An environment that names no variant gets the usual one, so its values count like production's."""
-    usual = [each for each in found.renderings[""].objects if each.kind == "Deployment"]
+    usual = [each for each in found.renderings[""].objects if each.kind in pods.LASTING]
     of_usual = replace(found, production=found.renderings[""].objects)
     given = dict(draft.given)
     for workload in usual:

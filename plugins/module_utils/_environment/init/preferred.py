@@ -50,7 +50,8 @@ def rival_stages(file: parsing.File) -> list[str]:
         starts = any(step.word in ("CMD", "ENTRYPOINT") for step in each.instructions)
         is_for_production = bool(stage([each.name]))
         if each not in needed:
-            return bool(each.name) and (starts or is_for_production)
+            extends_a_rival = each.parent is not None and each.parent not in needed and may_run(each.parent)
+            return bool(each.name) and (starts or is_for_production or extends_a_rival)
         return each is last or (each in bases and (is_for_production or (starts and is_for_developers(last.name))))
 
     return [each.name for each in file.stages if may_run(each) and not is_for_developers(each.name)]

@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 
 NAMESPACE = "slipway"
 Program = tuple[Found, Mapping[str, Any]]
-"""A Deployment, and a container of it."""
+"""A Deployment or a StatefulSet, and a container of it."""
 
 
 @dataclass(frozen=True)
@@ -56,7 +56,7 @@ class Rendered:
     @property
     def own_images(self) -> list[str]:
         """The repositories of production's Deployments that the team may build itself."""
-        deployments = [found for found in self.production if found.kind == "Deployment"]
+        deployments = [found for found in self.production if found.kind == "Deployment" or found is self.main]
         all_images = dict.fromkeys(image for found in deployments for image in repositories(found))
         return [image for image in all_images if image and not images.known(image).kind]
 
@@ -91,7 +91,7 @@ class Rendered:
     @property
     def services(self) -> list[Found]:
         """The Services of the main Deployment."""
-        mains = [found for found in self.of_kind("Deployment") if found.name == self.main.name]
+        mains = [found for found in self.objects if found.title == self.main.title]
         return [found for found in self.of_kind("Service") if any(pods.belongs(found, main) for main in mains)]
 
 
@@ -191,8 +191,8 @@ def repositories(workload: Found) -> list[str]:
 
 def _programs(production: Rendering) -> list[Program]:
     """Return the containers that may be the application's."""
-    deployments = [found for found in production.objects if found.kind == "Deployment"]
-    pairs = [(found, container) for found in deployments for container in items(pods.spec(found), "containers")]
+    workloads = [found for found in production.objects if found.kind in pods.LASTING]
+    pairs = [(found, container) for found in workloads for container in items(pods.spec(found), "containers")]
     return [pair for pair in pairs if _may_be_ours(pair[1])]
 
 
@@ -216,6 +216,7 @@ def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[
         lambda each: any(name in label(image(each)) for name in names),
         lambda each: any(rule.service in services(each) and not rule.path.strip("/") for rule in rules),
         lambda each: any(rule.service in services(each) for rule in rules),
+        lambda each: each[0].kind == "Deployment",
         services,
         lambda each: items(each[1], "ports"),
         lambda each: any(images.ends_with(each[0].name, name) for name in names),

@@ -95,6 +95,7 @@ def test_a_recipe_replaces_no_dockerfile_in_silence(tmp_path):
     [
         (TWO_PROGRAMS, {}, ["web", "jobs"]),
         (TWO_PROGRAMS, pipeline(target="web"), ["web"]),
+        (TWO_PROGRAMS.replace("\nFROM", "\nFROM web AS all\nFROM"), {}, ["web", "all", "jobs"]),
         (f"{DOCKERFILE.replace('slim', 'slim AS app')}FROM app AS test\nCMD pytest\n", {}, ["app"]),
         (f"FROM elixir AS release\n{DOCKERFILE.replace('slim', 'slim AS app')}COPY --from=release /a /a\n", {}, [None]),
     ],
@@ -102,6 +103,19 @@ def test_a_recipe_replaces_no_dockerfile_in_silence(tmp_path):
 def test_the_stage(tmp_path, dockerfile, evidence, expected):
     results = outcomes(tmp_path, {"Dockerfile": dockerfile} | evidence)
     assert [result.get("build", {}).get("target") for result in results] == expected
+
+
+def test_each_file_that_defines_the_same_deployment_is_a_choice(tmp_path):
+    files = {f"k8s/{name}.yaml": text(deployment()) for name in "ab"} | {"k8s/service.yaml": text(service())}
+    chosen = [result["manifests"]["files"] for result in outcomes(tmp_path, files | {"Dockerfile": DOCKERFILE})]
+    assert chosen == [[f"k8s/{name}.yaml", "k8s/service.yaml"] for name in "ab"]
+
+
+def test_a_stateful_set_may_run_the_application(tmp_path):
+    objects = [deployment() | {"kind": "StatefulSet"}, service()]
+    for more in ([], [deployment("helper", {"image": "acme/helper"})]):
+        [result] = outcomes(tmp_path, {"Dockerfile": DOCKERFILE, "k8s/all.yaml": text(*objects, *more)})
+        assert result["manifests"]["image"] == IMAGE
 
 
 @pytest.mark.parametrize("seed", range(2))
