@@ -23,7 +23,8 @@ notes:
   - The module reads the certificates of an endpoint even if the handshake or verification fails, and then verifies them
     offline.
   - An endpoint or file that is listed twice gets one row, with the worst verdict. Entries for one endpoint are first
-    combined unless they contradict each other, or differ in C(verify) or C(all_keys).
+    combined unless they contradict each other, or differ in C(verify) or C(all_keys). Laxer thresholds hold only if
+    each entry has them.
   - Thresholds for a file's own path are an exception to those of a pattern, and those of a longer pattern to a shorter
     one. Thresholds and passwords can be in different entries.
   - Only O(content) takes the text of a certificate or key. In any other option, the task refuses it without quoting it.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
@@ -76,6 +76,7 @@ def endpoints(written: Sequence[Any], base: Thresholds, verify: bool = True, pro
     that a role declares. Entries that differ in a check, even by its default, are both judged.
     """
     servers: dict[tuple[str, int, str, str | None, bool], list[dict[str, Any]]] = {}
+    with_base: list[dict[str, Any]] = []
     for place, each in enumerate(written):
         made = endpoint(each, f"endpoints[{place}]", base, verify, proxies)
         said = {key: value for key, value in each.items() if key not in _SERVER and value is not None} if isinstance(each, Mapping) else {}
@@ -83,13 +84,22 @@ def endpoints(written: Sequence[Any], base: Thresholds, verify: bool = True, pro
         said |= {"verify": made.verify, "all_keys": made.all_keys}
         same = next((entry for entry in entries if entry | said == said | entry), None)
         if same is None:
-            entries.append(said)
-        else:
-            same.update(said)
+            entries.append(same := {})
+        same.update(said)
+        if made.thresholds is None:
+            with_base.append(same)
     for (host, port, server_name, starttls, _), entries in servers.items():
         for said in entries:
             server = {"host": host, "port": port, "server_name": server_name, "starttls": starttls or "none"}
-            yield endpoint({**server, **said}, "endpoints", base, verify, proxies)
+            merged = endpoint({**server, **said}, "endpoints", base, verify, proxies)
+            yield merged
+            if _is_laxer(merged.thresholds, base) and any(said is each for each in with_base):
+                yield replace(merged, thresholds=None)
+
+
+def _is_laxer(own: Thresholds | None, base: Thresholds) -> bool:
+    pairs = ((own.warning, base.warning), (own.critical, base.critical)) if own else ()
+    return any(one.days < other.days or one.fraction < other.fraction for one, other in pairs)
 
 
 def endpoint(written: Any, where: str, base: Thresholds, verify: bool = True, proxies: Mapping[str, str] | None = None) -> Endpoint:
