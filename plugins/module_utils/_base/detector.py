@@ -35,7 +35,7 @@ _PLACEHOLDER = (
     r"|\$[A-Z_][A-Z0-9_]+(?![^@\s\"';&$:/\\])|\$?\{\{[^\n]{1,200}?\}\}|[#%]?\{[a-zA-Z_.]{3,60}\}|<%=[^\n]{1,200}?%>"
     r"|<(?:[a-z _-]{3,60}|[A-Z _-]{3,60}|path:[^\s>]+)>|%(?:\(\w+\))?s(?![^@\s\"';&])|%[A-Z_]{3,}%|\*{3,}"
     r"|%%[a-z]+\w*%%|#\{ENV[^\n}]{1,200}\}|#\{[\w.]{3,60}\}#|SECRET\[[\w./-]+\]|<\|[a-z_]+\|>"
-    r"|<[A-Za-z]{2,20}(?: [A-Za-z]{1,20}){1,9}>"
+    r"|<[A-Za-z]{2,20}(?: [A-Za-z]{1,20}){1,9}>|%env\([\w:]{1,100}\)%"
 )
 """Such as $(DB_PASSWORD), which Kubernetes fills in from a Secret."""
 _LITERAL = rf"(?!{_PLACEHOLDER}|\$\{{\w+:)"
@@ -301,7 +301,7 @@ _BY_FILE = {
 _PROGRAMS = (".py", ".js", ".mjs", ".ts", ".rb", ".go", ".java", ".lua", ".php", ".alloy", ".river", ".tf")
 """In source code, only a value in quotes is a literal."""
 _CODE = re.compile(
-    r"[a-z_]+(?:\.[A-Za-z_]+)+(?:[(\[].*|\.[A-Z_]+)|[A-Za-z_]{3,}[(\[](?:[\"'].*|[a-z_]*[)\]])|`[a-z]+|![a-z]+"
+    r"[a-z_]+(?:\.[A-Za-z_]+)+(?:[(\[].*|\.[A-Z_]+)|[A-Za-z_]{3,}[(\[](?:[\"'].*|[a-z_]*[)\]])|`[a-z]+|![a-z]+|!ENV"
     r"|[{\[](?:[\"'].*|[a-z][A-Za-z_-]+[:,\]].*)|[*&][a-z_-]+|[a-z_\d]{3,}\([a-z_]{3,}[,)][,;]?",
 )
 """A call, a nested structure, or a tag or an alias of YAML."""

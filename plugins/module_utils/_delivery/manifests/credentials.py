@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import copy
+import posixpath
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -13,27 +14,52 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, path_text
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
-ADVICE = "list its variable under `metadata.slipway.secrets` in score.yaml, or take it from a resource there"
-_STORED = "and the object is stored in the registry"
+_AS_VARIABLE = "list its variable under `metadata.slipway.secrets` in score.yaml, or take it from a resource there"
+_OWN = "declare NAME: {type: secret, class: own} under `resources`, and store the file as that secret"
+_AS_SECRET = 'write "${resources.NAME.value}" as its whole content, ' + _OWN
+_IN_COMMAND = "write $(NAME) in its place, and list NAME under `metadata.slipway.secrets` in score.yaml"
+_CAUSE = "looks like a credential, and would be stored in the registry"
 _OF_SETTINGS = ("data", "binaryData", "annotations")
 """The keys of these maps are the team's own. Any other key is a field of Kubernetes, and none holds a credential."""
 
 
 def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
+    containers = [container for each in found for container in pods.containers(pods.spec(each))]
     for each in found:
-        for path, name in _suspects(each.body, ()):
+        suspects = dict(_suspects(each.body, ()))
+        for key, value in below(each.body, "data").items() if each.kind == "ConfigMap" else ():
+            names = [name for _, name in _variables_from(containers, each.name, key) if _is_credential(name, value)]
+            if names:
+                suspects["data", key] = "" if key in names else names[0]
+        for path, name in suspects.items():
             place = f"{path_text(path)} ({name})" if name else path_text(path)
-            as_file = f". If it is mounted, write all its files under `files` there, and {each.omission}"
-            hint = ADVICE + (as_file if each.kind == "ConfigMap" else "")
-            yield each.refusal(place, f"looks like a credential, {_STORED}", hint)
+            yield each.refusal(place, _CAUSE, _advice(each, path))
+
+
+def in_files(texts: Mapping[str, str]) -> Iterator[Finding]:
+    """``texts``: the files of score.yaml by their targets. They stand in for the team's ConfigMaps and Secrets."""
+    for target, text in texts.items():
+        if _is_credential(posixpath.basename(target), text):
+            yield Finding("", "", f"a value in the file for {target} {_CAUSE}", _AS_SECRET)
+
+
+def _advice(found: Found, path: KeyPath) -> str:
+    if found.kind == "ConfigMap":
+        as_files = f"If it is mounted, {found.omission}, and list its files under `files`; for this one, {_AS_SECRET}"
+        return f"{_AS_VARIABLE}. {as_files}"
+    if path[-1] in ("command", "args"):
+        return _IN_COMMAND
+    if path[-1] == "value":
+        return (_AS_VARIABLE if path[-3] == "env" else "remove it") + omissions.offer(found, path[:-1])
+    return "remove it" + omissions.offer(found, path)
 
 
 def without_replaced(found: Sequence[Found], setting: Setting, variables: Collection[str]) -> list[Found]:
-    """Remove each credential for which score.yaml has a variable of the same name. Its readers get that variable."""
+    """Remove each credential whose variables score.yaml sets. Its readers get those variables."""
     copies = [replace(each, body=copy.deepcopy(each.body)) for each in found]
     specs = [pods.spec(each) for each in copies if not setting.omits(each.kind, each.name)]
     for container in (container for spec in specs for container in pods.containers(spec)):
@@ -41,29 +67,39 @@ def without_replaced(found: Sequence[Found], setting: Setting, variables: Collec
             if str(entry.get("name")) in variables and _is_credential(entry["name"], entry.get("value")):
                 _supply(container, entry["name"])
     for config_map in (each for each in copies if each.kind == "ConfigMap"):
-        for key, value in below(config_map.body, "data").items():
-            if key in variables and _is_credential(key, value):
-                _take_out(config_map, key, specs)
+        for key in below(config_map.body, "data"):
+            _take_out(config_map, key, specs, variables)
     return copies
 
 
-def _take_out(config_map: Found, key: str, specs: Sequence[Mapping[str, Any]]) -> None:
-    """Empty an entry, unless a pod reads it as a file, or as a variable of another name."""
+def _take_out(config_map: Found, key: str, specs: Sequence[Mapping[str, Any]], variables: Collection[str]) -> None:
+    """Empty an entry with a credential, unless a pod reads it as a file, or as a variable that score.yaml lacks."""
     containers = [container for spec in specs for container in pods.containers(spec)]
-    sources = [(container, source) for container in containers for source in _sources_of_variable(container, key)]
+    takers = list(_variables_from(containers, config_map.name, key))
     references = [each for spec in specs for each in pods.config_map_references(spec)]
     readers = [each for each in references if each.get("name") == config_map.name and each.get("key", key) == key]
-    takers = [container for container, source in sources if any(source is reader for reader in readers)]
-    if len(takers) == len(readers):
+    names = {name for _, name in takers}
+    is_replaced = len(takers) == len(readers) and all(name in variables for name in names)
+    if is_replaced and any(_is_credential(name, config_map.body["data"][key]) for name in (key, *names)):
         config_map.body["data"][key] = ""
-        for container in takers:
-            _supply(container, key)
+        for container, name in takers:
+            _supply(container, name)
 
 
-def _sources_of_variable(container: Mapping[str, Any], name: str) -> list[Mapping[str, Any]]:
-    whole = [below(each, "configMapRef") for each in items(container, "envFrom") if not each.get("prefix")]
-    named = [each for each in items(container, "env") if each.get("name") == name]
-    return [*whole, *(below(each, "valueFrom", "configMapKeyRef") for each in named)]
+def _variables_from(
+    containers: Sequence[Mapping[str, Any]],
+    config_map: str,
+    key: str,
+) -> Iterator[tuple[Mapping[str, Any], str]]:
+    """Yield the container and the name of each variable that has this entry of a ConfigMap."""
+    for container in containers:
+        for source in items(container, "envFrom"):
+            if below(source, "configMapRef").get("name") == config_map:
+                yield container, f"{source.get('prefix', '')}{key}"
+        for variable in items(container, "env"):
+            entry = below(variable, "valueFrom", "configMapKeyRef")
+            if (entry.get("name"), entry.get("key")) == (config_map, key):
+                yield container, str(variable.get("name"))
 
 
 def _supply(container: Any, name: str) -> None:

@@ -108,10 +108,10 @@ def _of_chart(tree: Tree, chart: str) -> list[str]:
     return list(_walk(tree, chart, "", _ignored(tree, chart)))
 
 
-def chart_metadata(tree: Tree, chart: str) -> Mapping[str, Any]:
+def chart_metadata(tree: Tree, chart: str, name: str = "Chart.yaml") -> Mapping[str, Any]:
     """Return the content of Chart.yaml. It is empty for a faulty file, whose mistake Helm will name."""
     try:
-        content = _yaml.read_one(tree.take(_joined(chart, "Chart.yaml")), "it", RENDERED)
+        content = _yaml.read_one(tree.take(_joined(chart, name)), "it", RENDERED)
     except Unreadable:
         return {}
     return content if isinstance(content, dict) else {}
@@ -119,7 +119,8 @@ def chart_metadata(tree: Tree, chart: str) -> Mapping[str, Any]:
 
 def _local_dependencies(tree: Tree, chart: str) -> Iterator[tuple[str, str]]:
     """Yield the name and the folder of each dependency with a `file://` address."""
-    for dependency in items(chart_metadata(tree, chart), "dependencies"):
+    listing = [name for name in ("Chart.yaml", "requirements.yaml") if tree.is_file(_joined(chart, name))]
+    for dependency in (each for name in listing for each in items(chart_metadata(tree, chart, name), "dependencies")):
         address = str(dependency.get("repository", ""))
         if address.startswith(_LOCAL):
             name = posixpath.basename(str(dependency.get("name"))).lstrip(".")

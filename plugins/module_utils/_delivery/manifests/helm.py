@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, values_schema
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import actions, dependencies, values_schema
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.actions import Actions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import UNCHECKED_VALUES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.programs import Program
@@ -23,23 +24,22 @@ _ZONES = ("Etc/GMT+12", "Etc/GMT-14")
 _KINDS = ",".join(f"{kind.api_version}/{kind.kind}" for kind in kinds.BUILT_IN.values())
 """A cluster tells a chart of its kinds. Helm alone knows only their groups."""
 
-_ACTION = re.compile(r"\{\{(?!-? */\*)([^{}]{1,400})\}\}")
-_LOOKUP, _NOW = (re.compile(rf'(?<![\w.$"]){name}(?![\w."])') for name in ("lookup", "now"))
+_NOW = actions.function("now")
 _STEP = re.compile(r"\.Release\.Is(Install|Upgrade)")
-_BY_NAMESPACE = re.compile(
-    r'\b(eq|ne|contains|hasPrefix|hasSuffix) +(\$?\.Release\.Namespace +"[^"]|"[^"]+" +\$?\.Release\.Namespace)'
-    r"|\b(index|get|hasKey) +\$?\.Values\S* +\$?\.Release\.Namespace",
-)
 
 
 @dataclass(frozen=True)
 class Outputs:
-    """``again``: of another time and namespace. ``at_install``: of an installation, if the chart tells that apart."""
+    """``again``: of another time and namespace. ``at_install``: of an installation, if the chart tells that apart.
+
+    ``by_revision``: the templates that decide by the release's number, which is always 1.
+    """
 
     first: str
     again: str
     at_install: str = ""
     findings: Sequence[Finding] = ()
+    by_revision: Sequence[str] = ()
 
 
 def render(contents: Mapping[str, bytes], source: Source, release: str, with_tests: bool) -> Outputs:
@@ -48,21 +48,23 @@ def render(contents: Mapping[str, bytes], source: Source, release: str, with_tes
     helm = Program("helm", contents, chart)
     arguments = [*_arguments(source, release, with_tests), f"--kube-version={source.kubernetes}"]
     arguments += [f"--api-versions={_KINDS}", f"--namespace={source.namespace or NAMESPACE}"]
-    findings = list(_of_templates(visible, source))
+    written = actions.of(visible)
+    findings = list(_of_templates(written, source))
     try:
         first, of_schema = _validated(helm, [*arguments, _UPGRADE], visible)
     except Refused as failed:
         # Many charts of databases fail an upgrade that can't look up the password of their installation.
         first, of_schema = _validated(helm, arguments, visible)
-        findings += _of_failed_upgrade(visible, chart, failed.findings[0])
+        findings += _of_failed_upgrade(written, chart, failed.findings[0])
         at_install = ""
     else:
-        at_install = helm.run([*arguments, _WITHOUT_SCHEMA], _ZONES[0]) if _using(_STEP, visible) else ""
+        at_install = helm.run([*arguments, _WITHOUT_SCHEMA], _ZONES[0]) if actions.using(_STEP, written) else ""
         arguments.append(_UPGRADE)
-    delay = 1.0 if _using(_NOW, visible) else 0.0
+    delay = 1.0 if actions.using(_NOW, written) else 0.0
     elsewhere = f"--namespace={source.namespace or _OTHER_NAMESPACE}"
     again = helm.run([*arguments, _WITHOUT_SCHEMA, elsewhere], _ZONES[1], delay)
-    return Outputs(first, again.replace(_OTHER_NAMESPACE, NAMESPACE), at_install, [*findings, *of_schema])
+    again = again.replace(_OTHER_NAMESPACE, NAMESPACE)
+    return Outputs(first, again, at_install, [*findings, *of_schema], actions.deciding_by(".Release.Revision", written))
 
 
 def render_stored(contents: Mapping[str, bytes], source: Source, release: str, namespace: str, with_tests: bool) -> str:
@@ -92,30 +94,24 @@ def _validated(helm: Program, arguments: Sequence[str], visible: Mapping[str, by
     return output, [replace(each, danger=UNCHECKED_VALUES.name, waivable=(name,)) for each in unchecked]
 
 
-def _using(pattern: re.Pattern[str], contents: Mapping[str, bytes], folder: str = "") -> list[str]:
-    """Return the templates below a folder that have this in an action."""
-    paths = [path for path in contents if path.startswith(folder) and "templates/" in path]
-    actions = {path: _ACTION.findall(contents[path].decode(errors="replace")) for path in paths}
-    return [path for path in paths if not path.endswith("NOTES.txt") and any(map(pattern.search, actions[path]))]
-
-
-def _own_templates(chart: str) -> str:
+def _own(written: Actions, chart: str) -> Actions:
     """A team can't correct the templates of a subchart, and mostly omits its objects."""
-    return posixpath.normpath(f"{chart}/templates") + "/"
+    folder = posixpath.normpath(f"{chart}/templates") + "/"
+    return {path: each for path, each in written.items() if path.startswith(folder)}
 
 
-def _of_templates(contents: Mapping[str, bytes], source: Source) -> Iterator[Finding]:
-    own = _own_templates(source.paths[0])
-    for path in _using(_LOOKUP, contents, own):
+def _of_templates(written: Actions, source: Source) -> Iterator[Finding]:
+    for path in actions.using(actions.LOOKUP, _own(written, source.paths[0])):
         message = "`lookup` finds nothing, because the chart is rendered without a cluster"
         yield Finding(path, "", message, "set a value instead", refuses=False)
-    for path in () if source.namespace else _using(_BY_NAMESPACE, contents, own):
+    deciding = () if source.namespace else actions.deciding_by(".Release.Namespace", written)
+    for path in (path for path in deciding if ".tgz/" not in path):  # a published chart knows no team's namespaces
         message = "decides by the name of the namespace, but one rendering serves all environments"
         hint = "write the name that it expects as `namespace` in score.yaml, below `manifests` and under `variants`"
         yield Finding(path, "", message, hint)
 
 
-def _of_failed_upgrade(contents: Mapping[str, bytes], chart: str, failure: Finding) -> Iterator[Finding]:
-    for path in _using(_STEP, contents, _own_templates(chart)):
+def _of_failed_upgrade(written: Actions, chart: str, failure: Finding) -> Iterator[Finding]:
+    for path in actions.using(_STEP, _own(written, chart)):
         message = f"would take each release for an installation, because as an upgrade, {failure.message}"
         yield Finding(path, "", message, failure.hint or "correct the chart")

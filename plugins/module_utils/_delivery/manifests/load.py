@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -51,6 +52,7 @@ def load(setting: Setting, folder: Path, namespace: str, declared: Declared) -> 
     loaded = _judged(results, setting, namespace, declared, tree.is_stored)
     left_out = (job.warning("is left out, since Helm runs it only once", job.omission) for job in once)
     found = [*loaded.findings, *dict.fromkeys(left_out)]
+    found += () if tree.is_stored else credentials.in_files(declared.files)
     if len(rendered) == len(results):
         found += _idle_omissions(setting, rendered)
         found += files.unread_folders(tree, setting)
@@ -132,6 +134,9 @@ def _judged(
 
 def _of_installation(rendered: Rendering, selected: Selection, setting: Setting) -> Iterator[Finding]:
     kept, others = ({each.title for each in found} for found in (selected.kept, selected.others))
+    for each in (each for each in selected.kept if posixpath.normpath(each.file) in rendered.by_revision):
+        finding = each.refusal("", "its template asks for .Release.Revision, which is 1 in each release", each.omission)
+        yield replace(finding, refuses=each.kind == "Job")  # it may be meant to run only once
     for each in rendered.at_install:
         if each.title in kept:
             hint = "let its first steps run at each start, or as the migration"

@@ -29,6 +29,7 @@ class Declared:
     """The parts of score.yaml that the objects must agree with. ``called``: the services that it calls.
 
     ``routed``: the paths of the service to which its routes lead, after any rewrite.
+    ``files``: the texts of its files by their targets, without their placeholders.
     """
 
     variables: Collection[str]
@@ -38,6 +39,7 @@ class Declared:
     migrates: bool
     routed: Collection[str] = ()
     helm_tests: bool = False
+    files: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -27,7 +27,7 @@ class Rendering:
     """``again``: the objects of a second rendering, which must be the same.
 
     ``at_install``: those that a chart has only, or differently, when it is installed.
-    ``omitted``: the entries of `omit` that have removed a field.
+    ``omitted``: the entries of `omit` that have removed a field. ``by_revision``: see ``helm.Outputs``.
     """
 
     objects: list[Found]
@@ -35,6 +35,7 @@ class Rendering:
     warnings: tuple[Finding, ...] = ()
     at_install: tuple[Found, ...] = ()
     omitted: frozenset[str] = frozenset()
+    by_revision: Sequence[str] = ()
 
 
 def render(tree: Tree, source: Source, release: str, namespace: str, with_tests: bool = False) -> Rendering:
@@ -90,7 +91,7 @@ def _of_chart(outputs: helm.Outputs, chart: str, namespace: str) -> Rendering:
     steady, steady_again = restarts.removed(first, again)
     usual = list(map(restarts.essence, steady))
     at_install = tuple(each for each in installed if restarts.essence(each) not in usual)
-    return Rendering(steady, steady_again, tuple(outputs.findings), at_install)
+    return Rendering(steady, steady_again, tuple(outputs.findings), at_install, by_revision=outputs.by_revision)
 
 
 def _of_templates(output: str, chart: str, is_strict: bool) -> list[Found]:

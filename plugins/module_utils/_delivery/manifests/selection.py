@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import advice, ingress_rules, omissions, pods, secret_keys, shapes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
@@ -19,6 +20,12 @@ _HOOK = "helm.sh/hook"
 _MIGRATION = "pre-upgrade"
 _ONCE = {"pre-install", "post-install"}
 _WITH_A_RELEASE = {*_ONCE, _MIGRATION, "post-upgrade"}
+_RETIRED = (
+    ("CronJob", "batch/v1beta1"),
+    ("HorizontalPodAutoscaler", "autoscaling/v2beta2"),
+    ("PodDisruptionBudget", "policy/v1beta1"),
+)
+"""Without a cluster, Helm tells a chart that these still exist. Their fields are those of today's versions."""
 _INNER_PORT = ("name", "port", "targetPort", "protocol", "appProtocol")
 _TESTS = ("Pod", "Job")
 
@@ -57,7 +64,7 @@ def select(
     kept = [each for each in wanted if _is_known(each, setting)]
     others = [each for each in found if each not in kept]
     again = [_in_todays_version(each) for each in rendering.again]
-    findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
+    findings = [*_of_templates(rendering, kept), *_unstable(wanted, again), *_doubles(wanted)]
     traffic = _traffic(found, kept, setting, routed)
     findings += [_refusal(each, traffic) for each in wanted if each not in kept]
     findings += _of_omitted(others, wanted, traffic)
@@ -81,6 +88,12 @@ def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Sett
     services = [each for each in found if each.kind == "Service"]
     served = [each for each in chosen if any(pods.belongs(service, each) for service in services)]
     return served or chosen
+
+
+def _of_templates(rendering: Rendering, kept: Sequence[Found]) -> list[Finding]:
+    """Leave out the findings about a template none of whose objects is released."""
+    idle = {each.file for each in rendering.objects} - {each.file for each in kept}
+    return [finding for finding in rendering.warnings if finding.danger or finding.file not in idle]
 
 
 def _with_right_shape(kept: Sequence[Found]) -> tuple[list[Found], list[Finding]]:
@@ -181,6 +194,8 @@ def _of_omitted(others: Sequence[Found], wanted: Sequence[Found], traffic: advic
 
 def _in_todays_version(found: Found) -> Found:
     """Convert an autoscaler of autoscaling/v1 as the API server does. Its annotations could hold further metrics."""
+    if (found.kind, found.body.get("apiVersion")) in _RETIRED:
+        return replace(found, body=found.body | {"apiVersion": BY_NAME[found.kind].api_version})
     has_more = any(key.startswith("autoscaling.alpha.") for key in found.annotations)
     if found.kind != "HorizontalPodAutoscaler" or found.body.get("apiVersion") != "autoscaling/v1" or has_more:
         return found
@@ -251,7 +266,7 @@ def _unstable(wanted: Sequence[Found], again: Sequence[Found]) -> Iterator[Findi
     second = {json.dumps(each.body, default=str) for each in again}
     for each in wanted:
         if each.kind in shapes.KINDS and json.dumps(each.body, default=str) not in second:
-            hint = "set values in place of random ones, dates and those computed from the namespace, or omit the object"
+            hint = "set values in place of random ones and dates, write `namespace` in score.yaml, or omit the object"
             yield each.refusal("", "differs between two renderings of the same files", hint)
 
 

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared, Parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import acceptance, pod, reading
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Service
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import Template
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import CALLS, is_redirect
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import TEMPORARY
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import (
@@ -82,7 +83,12 @@ def _declared(workload: Workload) -> Declared:
         migrates=workload.migration is not None,
         routed=_routed(workload),
         helm_tests=bool(workload.smoke.get("helmTests")),
+        files={file.target: _text(file.content) for file in workload.main.files if file.content},
     )
+
+
+def _text(content: Template) -> str:
+    return "".join(content.resolve(str, lambda _reference: "${PLACEHOLDER}"))
 
 
 def _routed(workload: Workload) -> set[str]:

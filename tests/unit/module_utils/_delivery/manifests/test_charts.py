@@ -157,3 +157,29 @@ def test_tricks_for_a_restart_need_no_edit(tmp_path):
     annotations = score.only(rendered, "Deployment")["spec"]["template"]["metadata"]["annotations"]
     assert ({"roll", "sum", "team"} & set(annotations), pod(rendered)["containers"][0]["name"]) == ({"team"}, "app")
     assert score.only(rendered, "Job")
+
+
+def test_the_template_of_an_omitted_object_may_ask_anything(tmp_path):
+    asked = '{{ eq .Release.Namespace "a" }} {{ lookup "v1" "Secret" "" "" }}'
+    secret = yaml.safe_dump(thing("Secret", "db", stringData={"a": "HERE"})).replace("HERE", asked)
+    assert "lookup" not in str(check(chart(tmp_path, {"secret.yaml": secret}, omit=["Secret"])).warnings)
+
+
+def test_a_job_for_the_first_revision_is_no_migration(tmp_path):
+    job = thing("Job", "seed", "batch/v1", spec={"template": deployment()["spec"]["template"]})
+    job["metadata"]["annotations"] = {"helm.sh/hook": "pre-install,pre-upgrade"}
+    templates = {"seed.yaml": f"{{{{ if eq .Release.Revision 1 }}}}\n{yaml.safe_dump(job)}{{{{ end }}}}"}
+    assert "add Job/seed to `omit`" in refusal(chart(tmp_path, templates))
+    check(chart(tmp_path, templates, omit=["Job/seed"]))
+
+
+def test_an_old_chart_gets_its_local_dependency_and_todays_budget(tmp_path):
+    version = '{{ if .Capabilities.APIVersions.Has "policy/v1beta1" }}policy/v1beta1{{ else }}policy/v1{{ end }}'
+    budget = thing("PodDisruptionBudget", "shop", "HERE", spec={"selector": {"matchLabels": {"app": "shop"}}})
+    budget["spec"]["minAvailable"] = 1
+    item = chart(tmp_path, {}, about={"apiVersion": "v1"})
+    files = {"Chart.yaml": "{apiVersion: v1, name: sub, version: 1.0.0}"}
+    put(tmp_path / "sub", files | {"templates/budget.yaml": yaml.safe_dump(budget).replace("HERE", version)})
+    put(tmp_path, {"chart/requirements.yaml": "dependencies: [{name: sub, version: 1.0.0, repository: file://../sub}]"})
+    released = score.only(render(item), "PodDisruptionBudget")
+    assert (released["apiVersion"], released["spec"]["minAvailable"]) == ("policy/v1", 1)

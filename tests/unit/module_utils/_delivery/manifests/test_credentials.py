@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import random
+import re
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -65,6 +66,7 @@ def test_a_real_one_is_refused_and_never_stored(tmp_path, objects, place):
         with_variable("PASSWORD_FILE", "/run/secrets/db"),
         with_variable("EXISTING_SECRET", "shop-db"),
         with_file("settings.py", "SECRET_KEY = _SECRET_KEY\nconnect(password=_password)\n"),
+        with_file("app.yaml", 'password: "%env(DB_PASSWORD)%"\ntoken: !ENV API_TOKEN\n'),
         with_file("start.sh", 'export PGPASSWORD="$DB_PASSWORD"\n'),
         with_file("app.yaml", "auth:\n  existingSecret: db\n  userPasswordKey: postgres-password\n"),
         [deployment(), thing("Secret", "db", stringData={"anything": VALUE})],
@@ -95,3 +97,32 @@ def test_score_yaml_replaces_one_in_any_image_unless_a_pod_reads_it_as_a_file(tm
     variables = [pod(rendered, each)["containers"][0]["env"] for each in ("shop", "shop-db")]
     own, other = ([each["valueFrom"] for each in listed if each["name"] == name] for listed in variables)
     assert (len(own), own) == (1, other)
+
+
+@pytest.mark.parametrize("key", ["db", "db-password"])
+def test_an_entry_is_judged_and_replaced_by_the_variable_that_reads_it(tmp_path, key):
+    variable = {"name": "DB_PASSWORD", "valueFrom": {"configMapKeyRef": {"name": "settings", "key": key}}}
+    other = {"name": "A", "valueFrom": {"configMapKeyRef": {"name": "settings", "key": "a"}}}
+    settings = thing("ConfigMap", "settings", data={key: VALUE, "a": "1"})
+    objects = [deployment(container={"env": [variable, other]}), settings]
+    assert "(DB_PASSWORD)" in refusal(service(tmp_path, objects))
+    item = service(tmp_path, objects, ours={"secrets": ["DB_PASSWORD"]})
+    assert VALUE not in stored(item, tmp_path) + str(render(item).definitions)
+
+
+def test_a_file_that_moves_to_score_yaml_must_become_a_secret(tmp_path):
+    def moved(content, **more):
+        containers = {"app": {"image": ".", "files": {"/etc/app.yml": {"content": content}}}}
+        objects = with_file("app.yml", f"password: {VALUE}\n")
+        return service(tmp_path, objects, {"omit": ["ConfigMap/settings"]}, containers=containers, **more)
+
+    assert "/etc/app.yml looks like a credential" in refusal(moved(f"password: {VALUE}\n"))
+    item = moved("${resources.db.value}", resources={"db": {"type": "secret", "class": "own"}})
+    check(item)
+    assert VALUE not in stored(item, tmp_path)
+
+
+def test_the_printed_omission_removes_a_header(tmp_path):
+    objects = [deployment(container={"readinessProbe": PROBE})]
+    entry = re.search(r'add "([^"]+)" to `omit`', refusal(service(tmp_path, objects)))[1]
+    assert VALUE not in stored(service(tmp_path, objects, {"omit": [entry]}), tmp_path)
