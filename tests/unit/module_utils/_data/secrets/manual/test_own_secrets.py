@@ -145,7 +145,8 @@ def test_secrets_manager_needs_no_cluster(monkeypatch: pytest.MonkeyPatch) -> No
         return in_aws.ensure(aws, request, check)
 
     with account(monkeypatch, documented.options("secretsmanager_secret"), aws_options.request, work) as found:
-        assert not found.run(secrets=[{"name": f"slipway/prod/{NAME}", "generate": {"value": {"file": "/absent"}}}]).changed
+        wanted = {"name": f"slipway/prod/{NAME}", "generate": {"value": {"file": "/absent"}}}
+        assert not found.run(secrets=[wanted], tags={"team": "a"}, only_own=True).changed  # as the role calls it
         assert json.loads(found.client("secretsmanager").get_secret_value(SecretId=f"slipway/prod/{NAME}")["SecretString"]) == {"value": PLANTED}
 
 
