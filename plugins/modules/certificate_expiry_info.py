@@ -356,7 +356,7 @@ options:
         This gives sensible results for certificates valid for six days and for ten years.
       - "Omitted values default to C({warning: {fraction: 0.333, days: 30}, critical: {fraction: 0.167, days: 14}}). The exact fractions are a third and a
         sixth."
-      - If you write days and no fraction, only the days count.
+      - If you write days and no fraction, only the days count. The task's fraction also applies to an entry's days.
       - A threshold is reached in exactly the second C(renew_at). A certificate is valid up to and including the second of its C(not_after). Times are in UTC.
         If only the end is known, as in IAM and RDS, the thresholds in days apply.
     type: dict

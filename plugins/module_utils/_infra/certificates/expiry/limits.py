@@ -38,10 +38,10 @@ def _threshold(written: Any, where: str, base: Threshold) -> Threshold:
     written = {} if written is None else written
     _known(written, tuple(_NUMBERS), where)
     numbers = {key: _number(written[key], key, f"{where}.{key}") for key in _NUMBERS if written.get(key) is not None}
-    if numbers.keys() == {"days"}:  # no fraction from elsewhere may delay the days that somebody wrote here
-        return Threshold(1.0, numbers["days"], has_own_fraction=False)
     has_own_fraction = "fraction" in numbers or base.has_own_fraction
-    return Threshold(numbers.get("fraction", base.fraction), numbers.get("days", base.days), has_own_fraction)
+    # A default fraction must not delay the days that somebody wrote.
+    fraction = 1.0 if "days" in numbers and not has_own_fraction else numbers.get("fraction", base.fraction)
+    return Threshold(fraction, numbers.get("days", base.days), has_own_fraction)
 
 
 def _number(written: Any, key: str, where: str) -> float:

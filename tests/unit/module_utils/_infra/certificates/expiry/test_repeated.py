@@ -106,11 +106,8 @@ def test_only_a_more_specific_path_makes_an_exception(tmp_path):
             assert verdicts(expiry.look(files=list(files))) == [expected]
 
 
-def test_no_thresholds_from_elsewhere_delay_a_warning(zoo):
+def test_no_entry_relaxes_the_thresholds_of_another(zoo):
     plain = {"host": "127.0.0.1", "port": zoo.ports["due"], "verify": False}
     assert verdicts(expiry.look(endpoints=[plain | LENIENT])) == ["ok"]
     for entries in permutations([plain, plain | LENIENT]):
         assert verdicts(expiry.look(endpoints=list(entries))) == ["warning"]
-    of_task = {"warning": {"days": 30, "fraction": 0.2}}
-    own = plain | {"thresholds": {"warning": {"days": 25}}}
-    assert [expiry.look(endpoints=[each], thresholds=of_task).verdict for each in (plain, own)] == ["ok", "warning"]
