@@ -94,10 +94,10 @@
         path: "{{ slipway_state_dir }}/summary.json"
       tags: release
 
-    - name: Check the first backups
-      ansible.builtin.import_tasks: tasks/ending/first_backups.yml
-      tags: backup
-
     - name: Check the answers of the checkout's services
       ansible.builtin.import_tasks: tasks/ending/failing_services.yml
       tags: release
+
+    - name: Check the first backups
+      ansible.builtin.import_tasks: tasks/ending/first_backups.yml
+      tags: backup

@@ -26,7 +26,7 @@ from support.inventories import CATALOGUE, of_text
 from support.tree import CHECKOUT, load_yaml
 
 TEXTS = {r"cidr|subnet\Z|source_ranges": "10.0.0.0/16", "interval|retention": "1h", "dns": "10.0.0.10", "cpu": "100m", r"memory|storage\Z": "128Mi"}
-TEXTS |= {r"log_folders": "/data/logs"}
+TEXTS |= {r"log_folders": "/data/logs", r"\Apromotion_policy\Z": str(CHECKOUT / "inventories/prod/policy.yml")}
 SHARES = [pytest.param(0, id="a fifth"), *(pytest.param(number, marks=pytest.mark.slow) for number in range(1, 5))]
 Change = Callable[[dict[str, Any], KeyPath], KeyPath | None]
 """Edits the variables at a key, and returns the key that a message must name; None if the change is impossible there."""
@@ -50,6 +50,9 @@ def inventory(name: str) -> dict[str, Any]:
     """Return a variable after the providers that give it an effect."""
     chosen = {key: values[0] for choices in providers.needs(name) for key, values in list(choices.items())[:1]}
     chosen |= {f"{CATALOGUE.roles[name]}_state": "absent"} if name in OF_REMOVAL else {}
+    if name == "promotion_policy":  # somebody must hear of that environment's outages
+        chosen |= inventory("observability_receivers")
+        chosen["observability_receivers"][0]["heartbeat"] = False
     return {**chosen, name: sample(schema.variable(CATALOGUE, name), name)}
 
 
