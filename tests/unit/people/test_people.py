@@ -80,7 +80,7 @@ class Environment(Prod):
         keys = {person: f"{person}.pub" for person in ("ci", "ada", "bob")}
         policy = {"environment": "prod", "from": "dev", "keys": keys, "versions": {"accept": ["rc"]}}
         policy |= {"records": {"by": ["ci"]}, "bypass": {"from": ["ada"]}}
-        (self.folder / "policy.yml").write_text(json.dumps(policy | {"gates": gates}))
+        (self.folder / "policy.yml").write_text(json.dumps(policy | {"gates": {"upstream": {"by": ["ci"]}, **gates}}))
 
     @property
     def home(self):
