@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import buil
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OWN_FILE_COUNT, OWN_FILES, RENDERED, Unreadable, read_file, size_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.files import joined
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Refused, below, items
 
 Contents = Mapping[str, bytes]
@@ -52,15 +53,11 @@ def fetched(contents: Contents, charts: Sequence[str]) -> dict[str, bytes]:
     present = unpacked(contents)
     archives: dict[str, bytes] = {}
     for chart in charts:
-        own = {_place(chart, f"charts/{name}.tgz"): archive for name, archive in _missing(present, chart)}
+        own = {joined(chart, f"charts/{name}.tgz"): archive for name, archive in _missing(present, chart)}
         if own:
             _check_versions({**contents, **own}, chart)
         archives |= own
     return archives
-
-
-def _place(chart: str, name: str) -> str:
-    return posixpath.normpath(f"{chart}/{name}")
 
 
 def _members(path: str, content: bytes, room: int) -> Iterator[tuple[str, bytes]]:
@@ -82,14 +79,14 @@ def _document(contents: Contents, path: str) -> Mapping[str, Any]:
 
 
 def _listed(contents: Contents, chart: str, *names: str) -> list[Mapping[str, Any]]:
-    return [each for name in names for each in items(_document(contents, _place(chart, name)), "dependencies")]
+    return [each for name in names for each in items(_document(contents, joined(chart, name)), "dependencies")]
 
 
 def _missing(contents: Contents, chart: str) -> Iterator[tuple[str, bytes]]:
-    of_subchart = re.compile(rf"{re.escape(_place(chart, 'charts'))}/[^/]+/Chart\.yaml")
+    of_subchart = re.compile(rf"{re.escape(joined(chart, 'charts'))}/[^/]+/Chart\.yaml")
     present = {str(_document(contents, path).get("name")) for path in contents if of_subchart.fullmatch(path)}
     locked = _listed(contents, chart, "Chart.lock", "requirements.lock")
-    file = _place(chart, "Chart.yaml")
+    file = joined(chart, "Chart.yaml")
     for wanted in _listed(contents, chart, "Chart.yaml", "requirements.yaml"):
         name, repository = str(wanted.get("name")), str(wanted.get("repository") or "")
         if name in present or not repository:
@@ -127,4 +124,4 @@ def _check_versions(contents: Contents, chart: str) -> None:
     listed = programs.Program("helm", contents, chart).run(["dependency", "list", "--max-col-width=999", f"./{chart}"])
     if stale := [line.split()[0] for line in listed.splitlines() if line.rstrip().endswith("wrong version")]:
         message = f"has another version of {', '.join(stale)} than Chart.yaml asks for"
-        raise Refused(Finding(_place(chart, "Chart.lock"), "", message, _UPDATE))
+        raise Refused(Finding(joined(chart, "Chart.lock"), "", message, _UPDATE))

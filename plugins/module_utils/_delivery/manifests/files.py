@@ -51,9 +51,9 @@ def for_helm(tree: Tree, chart: str) -> dict[str, str]:
     waiting = [(chart, chart)]
     for _ in range(_MOST_CHARTS):
         place, folder = waiting.pop()
-        paths |= {_joined(place, name): _joined(folder, name) for name in _of_chart(tree, folder)}
+        paths |= {joined(place, name): joined(folder, name) for name in _of_chart(tree, folder)}
         for name, other_folder in _local_dependencies(tree, folder):
-            other_place = _joined(place, f"charts/{name}")
+            other_place = joined(place, f"charts/{name}")
             is_packed = any(re.fullmatch(rf"{re.escape(other_place)}-v?[0-9][^/]*\.tgz", each) for each in paths)
             if f"{other_place}/Chart.yaml" not in paths and not is_packed:
                 waiting.append((other_place, other_folder))
@@ -67,7 +67,7 @@ def unread_folders(tree: Tree, setting: Setting) -> Iterator[Finding]:
     """Warn of each subfolder with manifests that `files` leaves out, unless a variant reads it."""
     named = [path for source in setting.sources.values() if source.tool is Tool.PLAIN for path in source.paths]
     for folder in filter(tree.is_folder, dict.fromkeys(named)):
-        for subfolder in (_joined(folder, name) for name in tree.names(folder)):
+        for subfolder in (joined(folder, name) for name in tree.names(folder)):
             is_read = any(path.startswith(f"{subfolder}/") for path in tree.files)
             if not is_read and _has_manifests(tree, subfolder):
                 hint = "add it to `files`; to leave it out without this warning, list the single files there"
@@ -81,7 +81,7 @@ def _has_manifests(tree: Tree, path: str) -> bool:
         return False
 
 
-def _joined(folder: str, name: str) -> str:
+def joined(folder: str, name: str) -> str:
     return posixpath.normpath(f"{folder}/{name}")
 
 
@@ -94,7 +94,7 @@ def _plain(tree: Tree, paths: Sequence[str]) -> Iterator[str]:
         names = list(tree.names(path))
         if not set(names).isdisjoint((*kustomization.NAMES, "Chart.yaml")):
             raise Refused(Finding(path, "", "this is an overlay or a chart", "name it under `kustomize` or `chart`"))
-        manifests = [_joined(path, name) for name in names if name.endswith(ENDINGS)]
+        manifests = [joined(path, name) for name in names if name.endswith(ENDINGS)]
         if not manifests:
             raise Refused(Finding(path, "", "this folder has no manifests", "list the folders that have them"))
         yield from manifests
@@ -102,7 +102,7 @@ def _plain(tree: Tree, paths: Sequence[str]) -> Iterator[str]:
 
 def _of_chart(tree: Tree, chart: str) -> list[str]:
     """Return the names of the files below the chart's folder."""
-    if not tree.is_file(_joined(chart, "Chart.yaml")):
+    if not tree.is_file(joined(chart, "Chart.yaml")):
         hint = "name a folder of the repository; for a published chart, commit the result of `helm pull --untar`"
         raise Refused(Finding(chart, "", "this is no folder with a Chart.yaml", hint))
     return list(_walk(tree, chart, "", _ignored(tree, chart)))
@@ -111,7 +111,7 @@ def _of_chart(tree: Tree, chart: str) -> list[str]:
 def chart_metadata(tree: Tree, chart: str, name: str = "Chart.yaml") -> Mapping[str, Any]:
     """Return the content of Chart.yaml. It is empty for a faulty file, whose mistake Helm will name."""
     try:
-        content = _yaml.read_one(tree.take(_joined(chart, name)), "it", RENDERED)
+        content = _yaml.read_one(tree.take(joined(chart, name)), "it", RENDERED)
     except Unreadable:
         return {}
     return content if isinstance(content, dict) else {}
@@ -119,7 +119,7 @@ def chart_metadata(tree: Tree, chart: str, name: str = "Chart.yaml") -> Mapping[
 
 def _local_dependencies(tree: Tree, chart: str) -> Iterator[tuple[str, str]]:
     """Yield the name and the folder of each dependency with a `file://` address."""
-    listing = [name for name in ("Chart.yaml", "requirements.yaml") if tree.is_file(_joined(chart, name))]
+    listing = [name for name in ("Chart.yaml", "requirements.yaml") if tree.is_file(joined(chart, name))]
     for dependency in (each for name in listing for each in items(chart_metadata(tree, chart, name), "dependencies")):
         address = str(dependency.get("repository", ""))
         if address.startswith(_LOCAL):
@@ -129,18 +129,18 @@ def _local_dependencies(tree: Tree, chart: str) -> Iterator[tuple[str, str]]:
 
 def _ignored(tree: Tree, chart: str) -> list[str]:
     """Return the patterns of .helmignore. With an exception among them, leave the decision to Helm."""
-    file = _joined(chart, ".helmignore")
+    file = joined(chart, ".helmignore")
     lines = tree.take(file).decode(errors="replace").splitlines() if tree.is_file(file) else []
     patterns = [line.strip() for line in lines if line.strip() and not line.startswith("#")]
     return [] if any(pattern.startswith("!") for pattern in patterns) else patterns
 
 
 def _walk(tree: Tree, chart: str, inner: str, ignored: Sequence[str]) -> Iterator[str]:
-    for name in tree.names(_joined(chart, inner)):
+    for name in tree.names(joined(chart, inner)):
         path = posixpath.join(inner, name)
         if any(_matches(pattern, path) for pattern in ignored):
             continue
-        if not tree.is_folder(_joined(chart, path)):
+        if not tree.is_folder(joined(chart, path)):
             yield path
         elif not any(_matches(pattern.removesuffix("/"), path) for pattern in ignored):
             yield from _walk(tree, chart, path, ignored)

@@ -73,8 +73,9 @@ def manifests(service: Context) -> Iterator[Manifest]:
         name = f"{context.name}-{process.name}"
         configurations = {container.name: configuration.of(context, container) for container in context.workload.containers}
         yield network.of_process(context, name)
-        maps = [] if process.companion else [item for one in configurations.values() for item in one.config_maps]
-        yield from (item | {"metadata": service.metadata(item["metadata"]["name"])} for item in maps)
+        if not process.companion:
+            config_maps = [item for one in configurations.values() for item in one.config_maps]
+            yield from (item | {"metadata": service.metadata(item["metadata"]["name"])} for item in config_maps)
         yield (_cron_job if process.schedule else _deployment)(context, process, name, configurations)
         if budget := scaling.disruption_budget(context, name, process.replicas):
             yield budget

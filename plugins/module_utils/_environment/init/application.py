@@ -79,7 +79,9 @@ def describe(project: Project) -> list[Draft]:
     project.hidden.public |= {name, folder.root.name}
     is_built = builds.usual(project) or Source(folder, ".").language
     is_composed = choices.keep or choices.skip or (compose.usual(folder) and not is_built)
-    draft = None if is_declined or (is_composed and not names_manifests) else own_manifests.describe(project, name)
+    prefers_compose = is_composed and not names_manifests
+    reads_manifests = not (is_declined or prefers_compose)
+    draft = own_manifests.describe(project, name) if reads_manifests else None
     if names_manifests and not draft:
         raise InvalidInput("--image and --main choose in your manifests, but init has found none; add --manifests PATH")
     drafts = [draft] if draft else _translate(project, choices)

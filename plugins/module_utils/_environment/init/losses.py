@@ -126,8 +126,9 @@ def _second_migration(draft: Draft) -> None:
         draft.container.pop("args", None)
         draft.note(step.where, f"`{step.shown}`", f"{_AT_EACH_START}, so `command` starts only the server")
     parts = [part for section in ("processes", "cron") for part in draft.ours.get(section, {}).values()]
-    for words in (server or started, *(part.get("command") or [*entry, *part["args"]] for part in parts)):
-        ask_about_migration(draft, words)
+    ask_about_migration(draft, server or started)
+    for part in parts:
+        ask_about_migration(draft, part.get("command") or [*entry, *part["args"]])
 
 
 def ask_about_migration(draft: Draft, words: Sequence[str]) -> None:

@@ -130,7 +130,10 @@ def _groups(folder: Folder, files: Sequence[str]) -> Iterator[list[str]]:
         own = [file for file in files if _top(file) == top]
         places = [set(map(posixpath.dirname, same)) for same in _by_deployment(folder, own)]
         repeating = sorted({place for same in places if len(same) > 1 for place in same})
-        yield from [[file for file in own if _is_below(file, [place])] for place in repeating] or [own]
+        for place in repeating:
+            yield [file for file in own if _is_below(file, [place])]
+        if not repeating:
+            yield own
 
 
 def _by_deployment(folder: Folder, files: Sequence[str]) -> list[list[str]]:

@@ -81,9 +81,14 @@ def _candidate(project: Project, name: str) -> Candidate | None:
     folder, choices = project.folder, project.choices
     candidates = manifest_files.named(folder, choices.manifests) if choices.manifests else manifest_files.find(folder)
     candidates = manifest_files.with_values(candidates, choices.values) if choices.values else candidates
-    if len(parts := {each.path: manifest_files.taken(folder, each.usual) for each in candidates}) > 1:
-        inner = {path for path, own in parts.items() if own and any(own < other for other in parts.values())}
-        candidates = [each for each in candidates if each.path not in inner]
+    files_read = {each.path: manifest_files.taken(folder, each.usual) for each in candidates}
+
+    def is_part_of_another(candidate: Candidate) -> bool:
+        own = files_read[candidate.path]
+        return bool(own) and any(own < other for other in files_read.values())
+
+    if len(files_read) > 1:
+        candidates = [each for each in candidates if not is_part_of_another(each)]
         candidates = [each for each in candidates if rendered.may_run_ours(project, each, name)]
     candidates = automation.narrowed(
         candidates,

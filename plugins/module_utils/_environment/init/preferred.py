@@ -52,7 +52,10 @@ def rival_stages(file: parsing.File) -> list[str]:
         if each not in needed:
             extends_a_rival = each.parent is not None and each.parent not in needed and may_run(each.parent)
             return bool(each.name) and (starts or is_for_production or extends_a_rival)
-        return each is last or (each in bases and (is_for_production or (starts and is_for_developers(last.name))))
+        if each is last:
+            return True
+        stands_in_for_last = starts and is_for_developers(last.name)
+        return each in bases and (is_for_production or stands_in_for_last)
 
     return [each.name for each in file.stages if may_run(each) and not is_for_developers(each.name)]
 

@@ -201,6 +201,8 @@ def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[
     dockerfile, names = builds.usual(project), {name, label(project.folder.root.name)}
     passages = [passage for file, passage in automation.builds(project.folder) if file and file == dockerfile]
     rules = ingress_rules.all_rules(objects)
+    backends = {rule.service for rule in rules}
+    root_backends = {rule.service for rule in rules if not rule.path.strip("/")}
 
     def services(program: Program) -> set[str]:
         return {found.name for found in objects if found.kind == "Service" and pods.belongs(found, program[0])}
@@ -214,8 +216,8 @@ def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[
         lambda each: label(image(each)) in names,
         lambda each: not images.known(image(each)).kind,
         lambda each: any(name in label(image(each)) for name in names),
-        lambda each: any(rule.service in services(each) and not rule.path.strip("/") for rule in rules),
-        lambda each: any(rule.service in services(each) for rule in rules),
+        lambda each: services(each) & root_backends,
+        lambda each: services(each) & backends,
         lambda each: each[0].kind == "Deployment",
         services,
         lambda each: items(each[1], "ports"),

@@ -97,21 +97,29 @@ class Original:
         return [*full, *self.aliases, *([self.name] if short else [])]
 
 
+def _ports(containers: Sequence[Object], services: Sequence[Object]) -> list[Object]:
+    """Return each port once. A Service's port replaces a container's of the same number."""
+    ports = []
+    for container in containers:
+        for port in container.get("ports") or ():
+            ports.append({"port": port["containerPort"], "protocol": port.get("protocol", "TCP")})
+    for service in services:
+        ports += service["spec"].get("ports") or ()
+    by_name = {f"{port['protocol'].lower()}-{port['port']}": port for port in ports}
+    return [port | {"name": name} for name, port in by_name.items()]
+
+
 def of_companion(workload: Object, services: Sequence[Object]) -> Original:
     """Describe the first pod of a workload that a service brings along. ``services``: those that lead to it."""
     name, spec = workload["metadata"]["name"], workload["spec"]["template"]["spec"]
     volumes = [each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates") or ()]
     claims = [{"name": each, "persistentVolumeClaim": {"claimName": f"{each}-{name}-0"}} for each in volumes]
-    listed = [port for each in spec["containers"] for port in each.get("ports") or ()]
-    listed = [{"port": port["containerPort"], "protocol": port.get("protocol", "TCP")} for port in listed]
-    listed += [port for each in services for port in each["spec"].get("ports") or ()]
-    named = [port | {"name": f"{port['protocol'].lower()}-{port['port']}"} for port in listed]
     names = [each["metadata"]["name"] for each in services]
     return Original(
         workload["metadata"]["namespace"],
         f"{name}-0",
         spec | {"volumes": [*(spec.get("volumes") or ()), *claims]},
-        list({port["name"]: port for port in named}.values()),
+        _ports(spec["containers"], services),
         aliases=[*names, *(f"{name}-0.{each}" for each in names)],
         is_awaited=labels.of(workload)[labels.COMPANION] == labels.WITH_DATA,
     )
