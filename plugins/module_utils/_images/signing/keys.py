@@ -16,9 +16,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Missing
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json, utf_8
-from ansible_collections.slipway.platform.plugins.module_utils._images.signing import secretbox
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import decode64
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import ALGORITHM, PublicKey, accept, fingerprint
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -98,7 +97,7 @@ def _from_cosign(body: bytes, path: Path, password: bytes | None) -> object:
         box, nonce = decode64(value["ciphertext"], "the key"), decode64(cipher["nonce"], "the key")
         # cosign encrypts a key without a password with the empty password.
         secret = _derive(decode64(kdf["salt"], "the key"), kdf["params"], password or b"")
-        plain = secretbox.open_box(box, nonce, secret)
+        plain = _open_box(box, nonce, secret, path)
     except (ValueError, KeyError, TypeError):
         raise InvalidInput(f"the private key {path} is damaged: it is not in cosign's format", path=str(path)) from None
     if plain is None:
@@ -108,6 +107,22 @@ def _from_cosign(body: bytes, path: Path, password: bytes | None) -> object:
         return load_der_private_key(plain, None)
     except (ValueError, UnsupportedAlgorithm):
         raise InvalidInput(f"the private key {path} does not contain a PKCS #8 key", path=str(path)) from None
+
+
+def _open_box(box: bytes, nonce: bytes, secret: bytes, path: Path) -> bytes | None:
+    """Return None if the secret is wrong, or the box was changed."""
+    try:  # only cosign's keys need the package
+        from nacl.exceptions import CryptoError
+        from nacl.secret import SecretBox
+    except ImportError:
+        cause = f"the private key {path} is in cosign's format, which needs the Python package PyNaCl"
+        raise Missing(f"{cause}; install it with: pip install -r requirements.txt", package="PyNaCl") from None
+    if len(nonce) != SecretBox.NONCE_SIZE:
+        raise ValueError("the nonce has the wrong length")
+    try:
+        return SecretBox(secret).decrypt(box, nonce)
+    except CryptoError:
+        return None
 
 
 def _derive(salt: bytes, params: Mapping[str, Any], password: bytes) -> bytes:

@@ -6,12 +6,13 @@ from __future__ import annotations
 import base64
 import json
 import re
+import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Missing
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import keys, public
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
@@ -136,3 +137,11 @@ def test_the_password_comes_from_a_file_or_a_variable(tmp_path: Path) -> None:
         keys.password_from(variable="V", environment={})
     with pytest.raises(InvalidInput, match="cannot be read"):
         keys.password_from(tmp_path / "none")
+
+
+def test_only_a_key_of_cosign_needs_pynacl(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "nacl.secret", None)
+    (tmp_path / "own.key").write_bytes(pem())
+    assert keys.load(tmp_path / "own.key").name == "own"
+    with pytest.raises(Missing, match=r"cosign\.key .* PyNaCl; install it"):
+        keys.load(COSIGN / "cosign.key", password=PASSWORD)
