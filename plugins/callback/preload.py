@@ -13,9 +13,7 @@ author: Slipway maintainers (@slipway)
 description:
   - Ansible starts a new process for each task, which loads all filters, tests and lookups again. This plugin loads them in the process that starts the others,
     which then have them from the beginning. It does the same with boto3 after the first task on AWS.
-  - It keeps the bytecode of the collection in C(__pycache__), and its compiled templates in
-    C(~/.cache/slipway/templates). Your own templates are not kept, nor is the value of any template.
-    With a release of ansible-core that Slipway does not know yet, templates are compiled as usual.
+  - It keeps the bytecode of the collection in C(__pycache__).
   - It also lets Python look for unused objects less often.
 requirements:
   - Enabled in C(ansible.cfg) with C(callbacks_enabled = slipway.platform.preload).
@@ -24,19 +22,16 @@ requirements:
 import gc
 import importlib
 import ssl
-from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from ansible import context
 from ansible.executor.task_result import CallbackTaskResult
 from ansible.playbook import Playbook
 from ansible.playbook.task import Task
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import action_loader, connection_loader, filter_loader, lookup_loader, shell_loader, test_loader
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
-from ansible_collections.slipway.platform.plugins.plugin_utils import _bytecode, _templates
+from ansible_collections.slipway.platform.plugins.plugin_utils import _bytecode
 
 _bytecode.keep()
 
@@ -53,10 +48,8 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "slipway.platform.preload"
     CALLBACK_NEEDS_ENABLED = True
     _last_action = ""
-    _read_templates: Callable[[], object] | None = None
 
     def v2_playbook_on_start(self, playbook: Playbook) -> None:  # noqa: ARG002 - Ansible passes it by name
-        self._read_templates = self._read_templates or _templates.keep(build_cache.cache_dir(), writes=not context.CLIARGS.get("check"))
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # OpenSSL loads its algorithms at their first use
         # Getting one of Ansible's loads all that belong to it or lie beside the playbook. For one of Jinja's, Ansible searches further.
         for loader, name in (
@@ -79,11 +72,6 @@ class CallbackModule(CallbackBase):
         self._last_action = ""
 
     def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:  # noqa: ARG002
-        if self._read_templates:
-            self._read_templates()
-        self._load_aws(task)
-
-    def _load_aws(self, task: Task) -> None:
         """Load AWS's library only in runs that use it. Each of their tasks would need half a second for that.
 
         This looks at the task before, because Ansible would copy every result for ``v2_runner_on_ok``.

@@ -19,7 +19,6 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import conda, pins
-from ansible_collections.slipway.platform.plugins.plugin_utils._templates import RELEASES
 from support.tree import CHECKOUT
 
 HERE = Path(__file__).parent
@@ -82,7 +81,6 @@ def environment(release: str, folder: Path) -> Path:
 
 def test_the_pins_are_the_ends_of_what_is_allowed() -> None:
     assert f'requires_ansible: ">={version("oldest")}"' in (CHECKOUT / "meta/runtime.yml").read_text(), "run make lock"
-    assert version("newest").startswith(RELEASES), "add the release to RELEASES in plugins/plugin_utils/_templates.py, and keep it there if this suite passes"
 
 
 @pytest.mark.parametrize("release", ["oldest", "newest"])
