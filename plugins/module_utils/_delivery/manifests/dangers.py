@@ -14,3 +14,8 @@ UNCHECKED_VALUES = Danger(
     "charts, per service",
     "The values violate the chart's `values.schema.json`, or that refers to another file. A misspelt value has no effect.",
 )
+MISSING_PAUSE = Danger(
+    "missing_pause",
+    "containers, per service",
+    "A hook `preStop` replaces the pause before SIGTERM, so the load balancer loses requests in each release.",
+)

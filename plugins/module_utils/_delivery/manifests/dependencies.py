@@ -13,14 +13,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
-from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OWN_FILE_COUNT, OWN_FILES, RENDERED, Unreadable, read_file, size_text
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OWN_FILE_COUNT, OWN_FILES, read_file, size_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.files import joined
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Refused, below, items
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.files import chart_document, joined
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Refused, items
 
 Contents = Mapping[str, bytes]
 
@@ -33,7 +32,14 @@ _COMMIT = "run `helm dependency build`, and commit the archive in charts/"
 _UPDATE = "run `helm dependency update`, and commit Chart.lock"
 
 
-def unpacked(contents: Contents) -> dict[str, bytes]:
+class Chart(NamedTuple):
+    """``files``: as Helm takes them. ``unpacked``: with the content of each packed subchart in its place."""
+
+    files: Contents
+    unpacked: Contents
+
+
+def _unpacked(contents: Contents) -> dict[str, bytes]:
     """Return the files with each packed chart as a folder of the archive's name. Helm names a damaged one."""
     found: dict[str, bytes] = {}
     waiting, room = list(contents.items()), OWN_FILES.size
@@ -48,16 +54,16 @@ def unpacked(contents: Contents) -> dict[str, bytes]:
     return dict(sorted(found.items()))
 
 
-def fetched(contents: Contents, charts: Sequence[str]) -> dict[str, bytes]:
-    """Return the archives that these charts lack, by their places. Raise ``Refused``."""
-    present = unpacked(contents)
+def completed(contents: Contents, charts: Sequence[str]) -> Chart:
+    """Fetch the archives that these charts lack. Raise ``Refused``."""
+    present = _unpacked(contents)
     archives: dict[str, bytes] = {}
     for chart in charts:
         own = {joined(chart, f"charts/{name}.tgz"): archive for name, archive in _missing(present, chart)}
         if own:
             _check_versions({**contents, **own}, chart)
         archives |= own
-    return archives
+    return Chart({**contents, **archives}, present | _unpacked(archives))
 
 
 def _members(path: str, content: bytes, room: int) -> Iterator[tuple[str, bytes]]:
@@ -72,10 +78,7 @@ def _members(path: str, content: bytes, room: int) -> Iterator[tuple[str, bytes]
 
 
 def _document(contents: Contents, path: str) -> Mapping[str, Any]:
-    """Helm names the mistake of a file that can't be read."""
-    with suppress(Unreadable):
-        return below(_yaml.read_one(contents.get(path, b""), path, RENDERED))
-    return {}
+    return chart_document(contents.get(path, b""))
 
 
 def _listed(contents: Contents, chart: str, *names: str) -> list[Mapping[str, Any]]:

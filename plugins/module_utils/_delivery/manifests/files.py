@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RENDERED, Unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import kustomization
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Refused, items
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Refused, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
@@ -76,7 +76,10 @@ def unread_folders(tree: Tree, setting: Setting) -> Iterator[Finding]:
 
 def _has_manifests(tree: Tree, path: str) -> bool:
     try:
-        return tree.is_folder(path) and any(name.endswith(ENDINGS) for name in _walk(tree, path, "", ()))
+        names = _walk(tree, path, "", ()) if tree.is_folder(path) else ()
+        return any(b"apiVersion" in tree.read(joined(path, name)) for name in names if name.endswith(ENDINGS))
+    except (Unreadable, OSError):  # it may be one
+        return True
     except Refused:  # a link that leaves the repository, for example; no file of it is read
         return False
 
@@ -109,12 +112,15 @@ def _of_chart(tree: Tree, chart: str) -> list[str]:
 
 
 def chart_metadata(tree: Tree, chart: str, name: str = "Chart.yaml") -> Mapping[str, Any]:
-    """Return the content of Chart.yaml. It is empty for a faulty file, whose mistake Helm will name."""
+    return chart_document(tree.take(joined(chart, name)))
+
+
+def chart_document(content: bytes) -> Mapping[str, Any]:
+    """Read Chart.yaml or Chart.lock. The result is empty for a faulty file, whose mistake Helm will name."""
     try:
-        content = _yaml.read_one(tree.take(joined(chart, name)), "it", RENDERED)
+        return below(_yaml.read_one(content, "it", RENDERED))
     except Unreadable:
         return {}
-    return content if isinstance(content, dict) else {}
 
 
 def _local_dependencies(tree: Tree, chart: str) -> Iterator[tuple[str, str]]:

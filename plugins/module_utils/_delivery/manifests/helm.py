@@ -42,10 +42,10 @@ class Outputs:
     by_revision: Sequence[str] = ()
 
 
-def render(contents: Mapping[str, bytes], source: Source, release: str, with_tests: bool) -> Outputs:
+def render(complete: dependencies.Chart, source: Source, release: str, with_tests: bool) -> Outputs:
     """Render an upgrade, which is what each release but the first is. The outputs have ``NAMESPACE``."""
-    chart, visible = source.paths[0], dependencies.unpacked(contents)
-    helm = Program("helm", contents, chart)
+    chart, visible = source.paths[0], complete.unpacked
+    helm = Program("helm", complete.files, chart)
     arguments = [*_arguments(source, release, with_tests), f"--kube-version={source.kubernetes}"]
     arguments += [f"--api-versions={_KINDS}", f"--namespace={source.namespace or NAMESPACE}"]
     written = actions.of(visible)

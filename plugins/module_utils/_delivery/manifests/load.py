@@ -143,7 +143,7 @@ def _of_installation(rendered: Rendering, selected: Selection, setting: Setting)
             yield each.warning("differs when the chart is installed, but each release is an upgrade", hint)
         elif each.title not in others and not setting.omits(each.kind, each.name):
             hint = f"if the service needs it, remove its condition; otherwise {each.omission}"
-            yield each.warning("exists only when the chart is installed, so no release has it", hint)
+            yield each.refusal("", "exists only when the chart is installed, so no release has it", hint)
 
 
 def _with_variants(finding: Finding, names: Sequence[str]) -> Finding:

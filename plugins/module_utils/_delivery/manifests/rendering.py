@@ -50,8 +50,8 @@ def render(tree: Tree, source: Source, release: str, namespace: str, with_tests:
         placed = files.for_helm(tree, chart)
         contents |= {place: contents[path] for place, path in placed.items()}
         if not tree.is_stored:
-            contents |= dependencies.fetched(contents, _charts(chart, placed))
-            return _of_chart(helm.render(contents, source, release, with_tests), chart, namespace)
+            complete = dependencies.completed(contents, _charts(chart, placed))
+            return _of_chart(helm.render(complete, source, release, with_tests), chart, namespace)
         found = _of_templates(helm.render_stored(contents, source, release, namespace, with_tests), chart, False)
     return Rendering(found, found)
 

@@ -68,13 +68,17 @@ class Tree:
             if not self._is_left_out(real / name):
                 yield name
 
+    def read(self, path: str) -> bytes:
+        """Look into a file without taking it. Raise ``Unreadable`` if it is too large."""
+        return read_file(self._checked(path), OWN_FILES)
+
     def take(self, path: str) -> bytes:
         if path in self.files:
             return self.files[path]
         if not self.is_file(path):
             raise Refused(Finding(path, "", "there is no such file", "write its path from the folder of score.yaml"))
         try:
-            self.files[path] = read_file(self._checked(path), OWN_FILES)
+            self.files[path] = self.read(path)
         except Unreadable:
             self._size += OWN_FILES.size + 1
         self._size += len(self.files.get(path, b""))

@@ -9,7 +9,6 @@ StatefulSets and further Services keep their names, because these are addresses.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -18,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS, process_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_pod, claims, configuration, network, pod, processes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_pause, adopted_pod, claims, configuration, network, pod, processes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest, selector
 
 _OF_DEPLOYMENTS = ("minReadySeconds", "progressDeadlineSeconds", "revisionHistoryLimit")
@@ -29,7 +28,6 @@ _OF_STATEFUL_SETS = ("minReadySeconds", "podManagementPolicy", "revisionHistoryL
 _OF_SERVICES = ("clusterIP", "publishNotReadyAddresses", "sessionAffinity")
 _WITH_DATA = {labels.COMPANION: labels.WITH_DATA}
 _BUDGET = "PodDisruptionBudget"
-_SLEEP = re.compile(r"(?:(?:/usr)?(?:/bin/)?(?:ba)?sh -c )?(?:/usr)?(?:/bin/)?sleep (\d{1,5})s?")
 
 
 def joined(service: Context, ours: Sequence[Manifest]) -> list[Manifest]:
@@ -182,36 +180,10 @@ def _serving(context: Context, spec: Manifest, ours: Manifest) -> Manifest:
     containers = [program, *others]
     if context.balanced:
         grace += context.leave_seconds if "terminationGracePeriodSeconds" in spec else 0
-        containers = [_with_long_pause(each, context.leave_seconds) for each in containers]
+        containers = [adopted_pause.lengthened(each, context.leave_seconds) for each in containers]
     if context.balanced or grace > context.leave_seconds + pod.MARGIN_SECONDS:  # or no time would be left to stop
         containers = [each | {"lifecycle": model["lifecycle"] | each.get("lifecycle", {})} for each in containers]
     return spec | {"containers": containers, "terminationGracePeriodSeconds": grace}
-
-
-def _with_long_pause(container: Manifest, seconds: int) -> Manifest:
-    """Lengthen a pause that is too short for a load balancer."""
-    own = _pause(container)
-    if own is None or own >= seconds:
-        return container
-    return container | {"lifecycle": container["lifecycle"] | {"preStop": {"sleep": {"seconds": seconds}}}}
-
-
-def _pause(container: Mapping[str, Any]) -> int | None:
-    """Return the seconds of a hook preStop that does nothing but wait."""
-    hook = below(container, "lifecycle", "preStop")
-    command = _SLEEP.fullmatch(" ".join(below(hook, "exec").get("command", ())))
-    return int(command[1]) if command else below(hook, "sleep").get("seconds")
-
-
-def warnings(context: Context) -> Iterator[str]:
-    """A container has a single hook preStop, so Slipway can't put its pause before the team's."""
-    if not (context.workload.adopted and context.balanced):
-        return
-    main = context.workload.adopted.main
-    for container in pods.spec(main)["containers"]:
-        if below(container, "lifecycle", "preStop") and _pause(container) is None:
-            cause = f"{main.file}: {main.title}: the preStop of {container['name']} replaces the pause before SIGTERM"
-            yield f"{cause}; let it wait {context.leave_seconds} s first, or the load balancer loses requests"
 
 
 def _ports(spec: Manifest, wanted: Sequence[Manifest]) -> Manifest:

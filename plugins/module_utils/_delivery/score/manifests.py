@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import nearest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
-    adopted,
+    adopted_pause,
     claims,
     configuration,
     dangers,
@@ -122,7 +122,8 @@ def _warnings(request: Request, found: Sequence[Context], meshed: mesh.Mesh | No
     of_mesh = mesh.warnings((request.existing or {}).get("tree"), meshed)
     warnings: list[str] = [dangers.of_inventory(text, declaration.MESH_AT_ONCE, request.environment) for text in of_mesh]
     warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
-    return warnings + [text for context in found for text in (*rollout.warnings(context), *adopted.warnings(context))]
+    warnings += [text for context in found for text in rollout.warnings(context)]
+    return warnings + [text for context in found for text in adopted_pause.warnings(context)]
 
 
 def _unmatched(given: Sequence[patches.Patch], definitions: Sequence[Manifest], found: Sequence[Context]) -> list[str]:

@@ -18,6 +18,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import portable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
@@ -57,7 +58,12 @@ metadata:
     egress: [{address: 10.8.0.1, port: 443, protocol: UDP}]
     drainSeconds: 15
     settleSeconds: 20
-    waivers: {dropped_guard: [hosts], doubtful_line: [metadata.owner], unchecked_values: [chart], unjudged_calls: [rollout]}
+    waivers:
+      dropped_guard: [hosts]
+      doubtful_line: [metadata.owner]
+      missing_pause: [web]
+      unchecked_values: [chart]
+      unjudged_calls: [rollout]
     user: 10001
     secrets: [API_KEY]
     envFile: a.env
@@ -222,7 +228,10 @@ def score(folder: Path, text: str) -> Outcome:
     info = gather(items, "hello", "localhost", folder, provided, "client")
     own = next(each for name, each in info.services.items() if name != "herald")
     found = [info.builds, info.resources, info.route_limits, own["objectives"], own["verify"], own["login"]]
-    found.append(questions.read(loaded(text)["metadata"]))
+    metadata = loaded(text)["metadata"]
+    found.append(questions.read(metadata))
+    # A waiver shows only beside its danger; test_dangers.py has those.
+    found.append(Waivers.read(metadata.get("slipway", {}).get("waivers")))
     # The result has the questions, so their warning must not count as the message about an edit.
     info = dataclasses.replace(info, warnings=[text for text in info.warnings if "has open questions" not in text])
     found.append(watch.read(folder / "score.yaml", True).synced)

@@ -75,6 +75,17 @@ def test_the_first_steps_of_a_chart_never_run_at_each_release(tmp_path):
     assert "Deployment/shop: differs when the chart is installed" in str(check(item).warnings)
 
 
+def test_an_object_that_only_an_installation_has_is_refused_until_it_is_omitted(tmp_path):
+    seed = "{{ if .Release.IsInstall }}{apiVersion: v1, kind: ConfigMap, metadata: {name: seed}}{{ end }}"
+    item = with_packed_database(tmp_path, NOTED | {"seed.yaml": seed}, "db: {password: any}")
+    assert "ConfigMap/seed: exists only when the chart is installed" in refusal(item)
+    file = tmp_path / "score.yaml"
+    described = yaml.safe_load(file.read_text())
+    described["metadata"]["slipway"]["manifests"]["omit"].append("ConfigMap/seed")
+    file.write_text(yaml.safe_dump(described))
+    assert "seed" not in str(check(item).warnings)
+
+
 def test_the_schema_of_a_packed_subchart_fetches_nothing(tmp_path):
     schema = {"values.schema.json": '{"$ref": "file:///absent.json"}'}
     assert "refers to another schema" in str(render(with_packed_database(tmp_path, {}, **schema)).warnings)

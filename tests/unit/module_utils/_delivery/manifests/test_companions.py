@@ -6,15 +6,18 @@ from __future__ import annotations
 
 import json
 import random
+import re
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import running
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import confined
 from support import score
 from support.own_manifests import IMAGE, check, claim, database, deployment, pod, refusal, render, service, thing
@@ -202,22 +205,51 @@ def test_only_a_hook_of_each_upgrade_is_the_migration(tmp_path: Path, hooks: str
     assert score.only(render(item), "Job") if "upgrade" in hooks else "only once" in refusal(item)
 
 
-@pytest.mark.parametrize(
-    ("hook", "pause"),
-    [
-        (None, 40),
-        ({"sleep": {"seconds": 5}}, 40),
-        ({"exec": {"command": ["/bin/sh", "-c", "sleep 5"]}}, 40),
-        ({"sleep": {"seconds": 50}}, 50),
-        ({"exec": {"command": ["sh", "-c", "sleep 5; nginx -s quit"]}}, None),
-    ],
-)
-def test_behind_a_load_balancer_the_pause_adds_to_the_grace(tmp_path: Path, hook: Any, pause: int | None) -> None:
+def shell(script: str) -> dict[str, Any]:
+    return {"exec": {"command": ["/bin/sh", "-c", script]}}
+
+
+def with_hook(folder: Path, hook: Any, **settings: Any) -> Any:
     web = deployment(container=hook and {"lifecycle": {"preStop": hook}}, pod={"terminationGracePeriodSeconds": 30})
     route = {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}
-    item = service(tmp_path, [web], resources={"dns": {"type": "dns"}, "web": route})
-    rendered = render(item, gateway=score.GATEWAY | {"cidrs": ["10.0.0.0/16"]})
+    return service(folder, [web], resources={"dns": {"type": "dns"}, "web": route}, **settings)
+
+
+BALANCED = score.GATEWAY | {"cidrs": ["10.0.0.0/16"]}
+
+
+@pytest.mark.parametrize(
+    ("hook", "released"),
+    [
+        (None, {"sleep": {"seconds": 40}}),
+        ({"sleep": {"seconds": 5}}, {"sleep": {"seconds": 40}}),
+        (shell("sleep 5"), {"sleep": {"seconds": 40}}),
+        ({"sleep": {"seconds": 50}}, {"sleep": {"seconds": 50}}),
+        (shell("sleep 5; nginx -s quit"), shell("sleep 40; nginx -s quit")),
+        (shell("/bin/sleep 15s\nkill -15 1\n"), shell("/bin/sleep 40s\nkill -15 1\n")),
+        (shell("sleep 60 && nginx -s quit"), shell("sleep 60 && nginx -s quit")),
+    ],
+)
+def test_behind_a_load_balancer_the_pause_adds_to_the_grace(tmp_path: Path, hook: Any, released: Any) -> None:
+    item = with_hook(tmp_path, hook)
+    rendered = render(item, gateway=BALANCED)
     assert pod(rendered)["terminationGracePeriodSeconds"] == 70
-    assert pod(rendered)["containers"][0]["lifecycle"]["preStop"] == ({"sleep": {"seconds": pause}} if pause else hook)
-    assert ("replaces the pause" in str(rendered.warnings)) == (pause is None)
+    assert pod(rendered)["containers"][0]["lifecycle"]["preStop"] == released
+    assert "replaces the pause" not in str(rendered.warnings)
     assert pod(render(item))["terminationGracePeriodSeconds"] == 30
+
+
+def released_hook(item: Any) -> Any:
+    rendered = render(item, gateway=BALANCED)
+    dangers.settle(rendered.warnings, restoring=False)
+    return pod(rendered)["containers"][0]["lifecycle"]["preStop"]
+
+
+@pytest.mark.parametrize("hook", [shell("stop; sleep 50"), shell("sleep 50 & stop"), {"httpGet": {"port": 80}}])
+def test_a_hook_that_would_lose_requests_is_refused_with_two_ways_out(tmp_path: Path, hook: Any) -> None:
+    with pytest.raises(InvalidInput, match="replaces the pause") as refused:
+        released_hook(with_hook(tmp_path, hook))
+    (entry,) = re.findall(r'add "([^"]+)" to `omit`', str(refused.value))
+    (container,) = re.findall(r"`missing_pause: \[(\w+)\]`", str(refused.value))
+    assert released_hook(with_hook(tmp_path, hook, key={"omit": [entry]})) == {"sleep": {"seconds": 40}}
+    assert released_hook(with_hook(tmp_path, hook, ours={"waivers": {"missing_pause": [container]}})) == hook

@@ -175,7 +175,7 @@ def test_an_overlay_has_its_plugins_and_remote_bases_in_one_list(tmp_path: Path)
 
 def test_a_subfolder_is_not_left_out_in_silence(tmp_path: Path) -> None:
     put(tmp_path, {"k8s/jobs/nightly/a.yaml": [thing("Role", "a")], "k8s/notes/README.md": "text"})
-    put(tmp_path, {"k8s/prod/all.yaml": [deployment()]})
+    put(tmp_path, {"k8s/prod/all.yaml": [deployment()], "k8s/laptop/compose.yaml": "services: {web: {build: .}}"})
     warnings = check(service(tmp_path, [deployment()], {"variants": {"prod": {"files": "k8s/prod"}}})).warnings
     (warning,) = [text for text in warnings if "are not released" in text]
     assert "k8s/jobs" in warning
