@@ -12,8 +12,9 @@ import ast
 import json
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from configparser import ConfigParser
+from fnmatch import fnmatchcase
 from itertools import groupby
 from pathlib import Path
 from typing import Any
@@ -29,15 +30,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.inve
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import DANGERS  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import upgrade_steps  # noqa: E402
 from support import index as manual  # noqa: E402
-from support.tree import CORE, documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
+from support.tree import CORE, action_names, documentation, module_names, package_of, plugin, step_names  # noqa: E402
 
 GENERATED = "<!-- Written by `make docs`; change what it is written from. -->\n"
 SHARED = yaml.safe_load(plugin("doc_fragments", "controller").ModuleDocFragment.DOCUMENTATION)["attributes"]
-STEP = " ".join(yaml.safe_load(plugin("doc_fragments", "step").ModuleDocFragment.DOCUMENTATION)["notes"])
 ARCHITECTURE = CHECKOUT / "docs/design/architecture.md"
 DOCSITE = CHECKOUT / "docs/docsite/rst/guides.rst"
 TABLE_BEGINS = "<!-- `make docs` writes the rest from each `__init__.py`. -->\n"
-GENERAL, AWS, STEPS = "General modules", "Modules for AWS", "Steps of Slipway's playbooks"
 WAIVERS = """\
 If going on could give a wrong result, lose data or expose something, Slipway stops before it changes anything. The
 message says how to remove the danger. If you may accept it instead, the message also prints the line to write:
@@ -56,11 +55,22 @@ each environment. `slipway_waivers` takes them, too, as `SERVICE/NAME`.
 
 A rollback, a restore and a rebuild only warn of the dangers in a service's files.
 """
-PARTS = {
-    GENERAL: "Use these in your own playbooks.",
-    AWS: "Use these in your own playbooks, beside those of amazon.aws.",
-    STEPS: "The playbooks and roles call these for you. They [may change](../start/upgrade.md#compatibility-promises) with any release.",
+HEADLINE = ("image_promote", "certificate_expiry_info")
+SUBJECTS = {
+    "Images and registries": ("image_*", "debian_image", "registry_container"),
+    "Certificates": ("acme_certificate", "ca_bundle", "local_ca"),
+    "Services and releases": ("score_*", "release*", "rollout", "evidence", "manifest_tree"),
+    "Promotions": ("promotion_*",),
+    "Databases, secrets and backups": ("postgres_*", "resource_server", "secret_store", "vault_secrets", "backup_*"),
+    "Kubernetes": ("k8s_*", "kind_*", "cluster_access", "gateway_info"),
+    "Audits and costs": ("audit*", "cost_info", "aws_estimate"),
+    "AWS: account and access": ("aws_*", "iam_*", "kms_key"),
+    "AWS: network": ("vpc", "security_group", "route53_*", "external_dns_*", "acm_*", "gateway_load_balancer_info"),
+    "AWS: EKS": ("eks_*",),
+    "AWS: storage": ("ecr_*", "efs_*", "rds_*", "secretsmanager_*"),
+    "AWS: monitoring": ("cloudwatch_*", "log_group", "sns_topic"),
 }
+"""The sections of the reference, with patterns for their modules. The first that matches counts."""
 
 
 def pages() -> dict[Path, str]:
@@ -74,9 +84,7 @@ def pages() -> dict[Path, str]:
     index += ["", "The script `./slipway` has [these verbs](verbs.md)."]
     index += ["", "An inventory has [these variables](inventory.md)."]
     index += ["", "Files and answers have [limits of size and nesting](limits.md)."]
-    for part, text in PARTS.items():
-        rows = [module_row(name) for name in modules if part_of(name) == part]
-        index += ["", f"## {part}", "", text, "", "| Module | |", "| --- | --- |", *rows]
+    index += module_sections()
     index += ["", "## Attributes of all modules", "", "| Attribute | Support | |", "| --- | --- | --- |", *attribute_rows(SHARED)]
     written[Path("inventory.md")] = inventory_page()
     written[Path("verbs.md")] = verbs_page()
@@ -87,29 +95,38 @@ def pages() -> dict[Path, str]:
     return {path: GENERATED + text for path, text in written.items()}
 
 
-def part_of(module: str) -> str:
-    if is_step(module):
-        return STEPS
-    connects = "slipway.platform.aws" in documentation(module).get("extends_documentation_fragment", [])
-    return AWS if connects or module.startswith("aws_") else GENERAL
+def module_sections() -> list[str]:
+    """Return the list of modules: the two that README presents, and then the others by subject."""
+    lines = ["", "## Modules", "", "Use these in your own playbooks. The first two need no cluster and no project."]
+    lines += module_table(HEADLINE)
+    others = [name for name in module_names() if name not in HEADLINE]
+    for subject in SUBJECTS:
+        lines += ["", f"### {subject}", *module_table(name for name in others if subject_of(name) == subject)]
+    return lines
 
 
-def module_row(name: str) -> str:
-    summary = documentation(name)["short_description"].removeprefix("(internal) ")
-    return f"| [{name}](modules/{name}.md) | {sentence(summary)} |"
+def subject_of(module: str) -> str:
+    for subject, patterns in SUBJECTS.items():
+        if any(fnmatchcase(module, pattern) for pattern in patterns):
+            return subject
+    sys.exit(f"the module {module} has no subject: add it to SUBJECTS in scripts/docs.py")
+
+
+def module_table(names: Iterable[str]) -> list[str]:
+    rows = [f"| [{name}](modules/{name}.md) | {sentence(documentation(name)['short_description'])} |" for name in names]
+    return ["", "| Module | |", "| --- | --- |", *rows]
 
 
 def architecture_page() -> str:
     """Return the page with a row for each package, in the order of the layers."""
     rules = ConfigParser()
     rules.read(CHECKOUT / ".importlinter")
-    code = {name: (CHECKOUT / f"plugins/modules/{name}.py").read_text() for name in module_names()}
-    lines = ["", "| Package | Purpose | Modules |", "| --- | --- | --- |"]
+    packages = {name: package_of(name) for name in action_names()}
+    lines = ["", "| Package | Purpose | Modules and steps |", "| --- | --- | --- |"]
     for folder in rules["importlinter:contract:layers"]["layers"].split():
         lines.append(f"| **`{folder}`** | **{purpose(CORE / folder)}** | |")
         for package in sorted(path.parent for path in (CORE / folder).glob("*/__init__.py")):
-            said = f"# Code: {package.relative_to(CHECKOUT)}/"
-            modules = ", ".join(f"`{name}`" for name, text in code.items() if said in text)
+            modules = ", ".join(f"`{name}`" for name, code in packages.items() if code.is_relative_to(package))
             lines.append(f"| {indent(1)}`{package.name}` | {purpose(package)} | {modules} |")
     return ARCHITECTURE.read_text().partition(TABLE_BEGINS)[0] + TABLE_BEGINS + "\n".join(lines) + "\n"
 
@@ -182,10 +199,16 @@ def inventory_page() -> str:
 
 
 def variable_row(name: str, option: dict[str, Any]) -> dict[str, Any]:
-    """Name the keys of a variable in its own row: the page of its role or module describes them."""
+    """Name the keys of a variable in its own row: the page of its role or module describes them.
+
+    A private step has no page, so the keys that come from it get rows here.
+    """
+    step, _, step_option = option.get("like", "").partition(".")
+    rows = documentation(step)["options"][step_option].get("suboptions", {}) if step in step_names() else {}
     described = [option["description"]] if isinstance(option["description"], str) else option["description"]
-    keys = [f"Keys: {', '.join(f'C({key})' for key in option['options'])}."] if "options" in option else []
-    return option | {"options": {}, "description": [*described, *keys, *(f"Needs {providers.text(choices)}." for choices in providers.needs(name))]}
+    keys = [f"Keys: {', '.join(f'C({key})' for key in option['options'])}."] if "options" in option and not rows else []
+    needs = [f"Needs {providers.text(choices)}." for choices in providers.needs(name)]
+    return option | {"options": rows, "description": [*described, *keys, *needs]}
 
 
 def inventory_schema() -> str:
@@ -227,10 +250,9 @@ def module_documents(name: str) -> tuple[dict[str, Any], str, dict[str, Any]]:
 
 def module_page(name: str, document: dict[str, Any], examples: str, returned: dict[str, Any]) -> str:
     lines = [f"# Module {name}", "", sentence(document["short_description"]), "", *paragraphs(document["description"])]
-    lines += ["", STEP] if is_step(name) else []
     lines += ["", "## Requirements", "", *paragraphs(document["requirements"])] if "requirements" in document else []
     lines += ["", "## Options", "", *options_table(document.get("options", {}))]
-    lines += ["", "## Notes", "", *paragraphs(document["notes"])] if "notes" in document and not is_step(name) else []
+    lines += ["", "## Notes", "", *paragraphs(document["notes"])] if "notes" in document else []
     lines += ["", "## Attributes", "", "| Attribute | Support | |", "| --- | --- | --- |"]
     lines += attribute_rows({key: value for key, value in document["attributes"].items() if value != SHARED.get(key)})
     lines += ["", "For `environment`, `become`, `delegate_to` and `async`, see [the attributes of all modules](../README.md#attributes-of-all-modules)."]

@@ -5,7 +5,7 @@
 python scripts/surface.py            write the current interface to scripts/surface.json
 python scripts/surface.py --check    list everything in that file that the checkout lacks or restricts; the exit status is 1 if there is anything
 
-A new module or role needs its entry at once, other new names when they are released. Internal modules have none.
+A new module or role needs its entry at once, other new names when they are released. Private steps have none.
 To break something on purpose, such as an unsafe default, give its upgrade step in CHANGELOG.md, and write the file again.
 """
 
@@ -25,7 +25,7 @@ BASELINE = CHECKOUT / "scripts/surface.json"
 sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import verbs  # noqa: E402
-from support.tree import documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
+from support.tree import documentation, module_names, plugin  # noqa: E402  # needs the path that the line above adds
 
 # Maps names such as ``modules/vpc/options/name`` to the properties of an option. Entries without properties only have to exist.
 Surface = dict[str, dict[str, Any]]
@@ -39,7 +39,7 @@ _TAKEN = ("type", "elements", "choices", "default", "required")
 def surface() -> Surface:
     """Return the public interface of this checkout."""
     found: Surface = {}
-    for name in filter(is_promised, module_names()):
+    for name in module_names():
         found |= {f"modules/{name}": {}, **options(f"modules/{name}", documentation(name).get("options"))}
         found |= {f"modules/{name}/returns/{key}": {} for key in yaml.safe_load(plugin("modules", name).RETURN) or {}}
     for path in CHECKOUT.glob("roles/*/meta/argument_specs.yml"):
@@ -54,11 +54,6 @@ def surface() -> Surface:
     variables = (yaml.safe_load(path.read_text()) or {} for path in CHECKOUT.glob("inventories/**/*.yml") if path.name != "policy.yml")
     found |= {f"inventory variable {name}": {} for names in variables for name in names if name != "all"}
     return found | commands() | json_output() | extra_variables() | environment_variables() | callbacks()
-
-
-def is_promised(module: str) -> bool:
-    """The page of the role ``backup`` offers ``backup_access`` to users, although the playbooks use it as a step."""
-    return module == "backup_access" or not is_step(module)
 
 
 def commands() -> Surface:

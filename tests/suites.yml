@@ -72,7 +72,8 @@ suites:
     cost: 422 # measured
   documentation:
     command: scripts/lint docs links
-    reads: ["*.md", docs, plugins/doc_fragments, plugins/filter, plugins/lookup, plugins/modules, roles/*/meta, scripts/site]
+    reads: ["*.md", docs, plugins/action/*.yml, plugins/doc_fragments, plugins/filter, plugins/lookup, plugins/modules,
+            roles/*/meta, scripts/site]
     cost: 82 # measured
   go-vet:
     command: scripts/lint go-vet

@@ -1,5 +1,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Private step: list the restore points in the backup storage."""
+
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 

@@ -1,5 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Private step: show all that playbooks/status.yml shows, in a single task."""
 
 from __future__ import annotations
 

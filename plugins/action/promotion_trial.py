@@ -1,5 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Private step: admit a waiting plan's candidates to a copy of the data, and sign the result."""
 
 from __future__ import annotations
 

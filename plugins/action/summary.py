@@ -1,5 +1,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Private step: show the results of a run and save them as JSON."""
+
 from __future__ import annotations
 
 from typing import Any

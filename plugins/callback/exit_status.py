@@ -13,7 +13,8 @@ author: Slipway maintainers (@slipway)
 description:
   - If a playbook sets the statistic C(slipway_exit_status) with M(ansible.builtin.set_stats), C(ansible-playbook) returns that number as its exit
     status, unless a host failed or was unreachable. Without the statistic, the exit status does not change.
-  - A failed task can choose the status, too, by returning C(slipway_exit_status). M(slipway.platform.lease) does if another run is changing the environment.
+  - A failed task can choose the status, too, by returning C(slipway_exit_status).
+    A run does so if another run is changing the environment.
   - M(slipway.platform.promotion_plan)'s playbook exits with status 75 (C(EX_TEMPFAIL) of C(sysexits.h)) when a gate says "not yet".
 requirements:
   - Enabled in C(ansible.cfg) with C(callbacks_enabled = slipway.platform.exit_status), as the last one of the list, because it ends the run, and

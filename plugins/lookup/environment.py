@@ -10,8 +10,8 @@ short_description: Return the environment of the inventory as a single value
 description:
   - Reads the settings of the inventory and the results of the roles that have run, and returns the values that the playbooks derive from them.
   - The value is computed at each use, so it always includes the results of the roles that ran before.
-  - With the term V(prerequisites), it returns that option of M(slipway.platform.preflight) instead.
-  - With the term V(claims), it returns the option C(wanted) of M(slipway.platform.aws_ownership).
+  - With the term V(prerequisites), it returns that option of the step C(preflight) instead.
+  - With the term V(claims), it returns the option C(wanted) of the step C(aws_ownership).
   - With the term V(playbooks), it returns the folder of the collection's playbooks.
 # Without this key, Ansible parses this text again at each use.
 options: {}

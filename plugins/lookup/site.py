@@ -8,7 +8,8 @@ short_description: Return the environment as the modules for backups need it
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
-  - Returns the option C(site) of M(slipway.platform.backup_save) and its relatives. The play needs Slipway's C(vars.yml), and the results of the roles.
+  - Returns the option C(site) of the step C(backup_save) and its relatives.
+    The play needs Slipway's C(vars.yml), and the results of the roles.
   - The variable C(history) names an earlier history of the backup storage to read from.
 """
 

@@ -6,14 +6,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_access
-short_description: (internal) Give the pods of a namespace one repository of the backup storage
+short_description: Give the pods of a namespace one repository of the backup storage
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
   - Ensures the namespace and a Secret with the repository's own password. A folder also gets a claim, and a bucket of AWS an identity on EKS.
   - That identity reaches only this repository. Named credentials of a bucket reach all that their server allows.
   - Returns the parts that a pod needs. They contain no secret, and work with any user.
-extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller, slipway.platform.step]
+requirements:
+  - cryptography >= 46
+  - kubernetes >= 35.0.0
+  - boto3 >= 1.43.119, for a bucket
+extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller]
 options:
   namespace:
     description: Namespace of the pods.

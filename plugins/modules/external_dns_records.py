@@ -36,7 +36,7 @@ options:
     choices: [present, published, released, absent]
     default: present
   registry:
-    description: The marks of the instance, as M(slipway.platform.external_dns_info) returns them.
+    description: The marks of the instance, as the step C(external_dns_info) returns them.
     type: dict
     required: true
     suboptions:

@@ -101,7 +101,7 @@ options:
     version_added: 0.1.0
   order_dir:
     description:
-      - Build nothing, and write an order for M(slipway.platform.image_order) to this folder, relative to
+      - Build nothing, and write an order for the step C(image_order) to this folder, relative to
         O(project_dir). RV(built) then names the ordered images, and RV(images) is empty.
     type: str
     default: ""

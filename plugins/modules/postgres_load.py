@@ -54,7 +54,7 @@ database:
   returned: success
   type: str
 change:
-  description: The change in words, for M(slipway.platform.consent).
+  description: The change in words, for the step C(consent).
   returned: success
   type: str
 kept:

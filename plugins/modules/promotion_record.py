@@ -32,7 +32,8 @@ options:
     description: Kubeconfig of the cluster that the images were released to.
     type: path
   releases:
-    description: The result RV(slipway.platform.serving_attach#module:releases). The record then has the service specs and the other services, for a rollback.
+    description: The result C(releases) of the step C(serving_attach).
+      The record then has the service specs and the other services, for a rollback.
     type: dict
   namespace:
     description: Namespace of the release. Required with O(kubeconfig).

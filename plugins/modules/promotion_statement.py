@@ -80,10 +80,10 @@ options:
       destination: {description: "The environment's registry, with its folder.", type: str, required: true}
       source: {description: That of the previous environment., type: str, required: true}
       service: {description: Only this service., type: str, default: ""}
-      store: {description: "The place of waiting plans, as in M(slipway.platform.promotion_waiting).", type: dict}
+      store: {description: "The place of waiting plans, as in the step C(promotion_waiting).", type: dict}
       namespace: {description: The namespace of the services., type: str, default: ""}
   releases:
-    description: The result RV(slipway.platform.serving_attach#module:releases). Each attestation V(verified) then signs
+    description: The result C(releases) of the step C(serving_attach). Each attestation V(verified) then signs
       the service spec of its image.
     type: dict
     default: {}
@@ -150,11 +150,11 @@ options:
         type: bool
         default: false
       rejections:
-        description: The places of rejections, as in C(scope.rejections) of M(slipway.platform.serving_admit).
+        description: The places of rejections, as in C(scope.rejections) of the step C(serving_admit).
         type: dict
         required: true
   nights:
-    description: Times in which an environment slept, which a soak does not count. M(slipway.platform.environment_sleep) returns them.
+    description: Times in which an environment slept, which a soak does not count. The playbooks pass them.
     type: list
     elements: dict
     default: []

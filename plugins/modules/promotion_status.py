@@ -47,7 +47,8 @@ options:
         type: bool
         default: false
       committed:
-        description: The C(committed) that M(slipway.platform.tree_info) returns. It says what is intended for services without a record.
+        description: The C(committed) that the step C(tree_info) returns.
+          It says what is intended for services without a record.
         type: dict
         default: {}
         version_added: 0.1.0

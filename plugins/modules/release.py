@@ -40,7 +40,7 @@ options:
   way_back:
     description:
       - A text for the end of the error if the release fails after it has begun.
-        M(slipway.platform.backup_save) returns it.
+        The step C(backup_save) returns it.
       - The line about a service is left out if its migration has not begun, or has changed no schema.
     type: str
     default: ""

@@ -80,7 +80,8 @@ options:
     default: {}
   rejections:
     description:
-      - The places of rejections, as in C(scope.rejections) of M(slipway.platform.serving_admit). If a new image is rejected, it is rolled back.
+      - The places of rejections, as in C(scope.rejections) of the step C(serving_admit).
+        If a new image is rejected, it is rolled back.
       - In an environment with a policy, no step begins while a registry gives no answer.
     type: dict
     default: {}
@@ -89,7 +90,8 @@ options:
     type: str
     default: ""
   way_back:
-    description: A text for the end of the error if the release fails after it has begun. M(slipway.platform.backup_save) returns it.
+    description: A text for the end of the error if the release fails after it has begun.
+      The step C(backup_save) returns it.
     type: str
     default: ""
     version_added: 0.1.0

@@ -46,7 +46,7 @@ _SHARED_RULES: Mapping[str, Any] = {
 
 
 def spec_of(module: str, rules: Mapping[str, Any] | None = None) -> documented.Spec:
-    """Return a module's argument spec. ``rules``: what documentation can't say about an option, by its path."""
+    """Return the argument spec of a module or step. ``rules``: what YAML can't say about an option, by its path."""
     return _with_rules(documented.options(module), {**_SHARED_RULES, **(rules or {})}, "")
 
 
@@ -224,7 +224,12 @@ class BackgroundAction(CoreAction):
     def _carry_out(self, tmp: str | None, variables: dict[str, Any]) -> dict[str, Any]:
         if not (self._task.async_val and not self._task.check_mode and _keywords.is_local(self._connection) and self._has_work()):
             return super()._carry_out(tmp, variables)
-        return self._inheriting(variables, module_args=self._task.args, wrap_async=True)
+        name, arguments = self.background_module()
+        return self._inheriting(variables, module_name=name, module_args=arguments, wrap_async=True)
+
+    def background_module(self) -> tuple[str, dict[str, Any]]:
+        """Return the name and the arguments of the module that Ansible starts."""
+        return self._task.action, self._task.args
 
     def _has_work(self) -> bool:
         """Return False for wrong arguments, too: only a run in the foreground can show their error."""
@@ -242,7 +247,7 @@ def action(
     diff_if_shown: bool = False,
     background: bool = False,
 ) -> type[CoreAction]:
-    """Create the action plugin of the module named like ``work``. With ``background``, the module needs a ``main``."""
+    """Create the action plugin of the module or step named like ``work``. ``background`` needs a module's ``main``."""
     members = {"work": staticmethod(work), "constraints": constraints or {}, "diff_if_shown": diff_if_shown}
     members["argument_spec"] = spec_of(work.__name__, rules)
     return type("ActionModule", (BackgroundAction if background else CoreAction,), members)

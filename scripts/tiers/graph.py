@@ -19,6 +19,7 @@ _IMPORT_ROOTS = ("", "tests", "scripts")  # as in tests/conftest.py
 # Their messages name playbooks and pages that they do not run or read.
 _PRODUCT = ("plugins/", "roles/", "playbooks/")
 _DOCUMENTATION = ("plugins/modules/", "plugins/doc_fragments/")
+_OPTIONS = ("plugins/modules/{}.py", "plugins/action/{}.step.yml")
 _TEMPLATED = (".yml", ".yaml", ".j2", ".cfg")
 _PLACES = {
     "role": "roles/{}",
@@ -88,6 +89,8 @@ class Graph:
             yield from self._at(self._links[path])
         elif path.endswith(".py") or re.match(r"#!.*python", self._texts[path]):
             yield from self._of_python(path, self._texts[path])
+        elif path.endswith(".step.yml"):  # its texts name modules, and run none
+            yield from self._documentation(path, self._texts[path])
         elif path.endswith(_TEMPLATED) and not fnmatchcase(path, "roles/*/meta/argument_specs.yml"):
             text = mentions.without_comments(self._texts[path])
             yield from self._parts(path, text)
@@ -119,11 +122,11 @@ class Graph:
             yield from self.files & {posixpath.join(folder, "conftest.py") for folder in folders}
 
     def _documentation(self, path: str, code: str) -> set[str]:
-        """Return the modules and fragments whose options a file uses."""
+        """Return the modules, steps and fragments whose options a file uses."""
         modules = mentions.modules(code)
         if path.startswith("plugins/action/"):
             modules.append(posixpath.basename(path).removesuffix(".py"))
-        places = [f"plugins/modules/{name}.py" for name in modules]
+        places = [place.format(name) for name in modules for place in _OPTIONS]
         places += [f"plugins/doc_fragments/{name}.py" for name in mentions.fragments(code)]
         return set(places) & self.files
 

@@ -32,6 +32,7 @@ TESTS = (
     "tests/unit/plugin_utils/test_numbers.py",
     "tests/unit/plugin_utils/test_shown.py",
     "tests/unit/test_certificates_hosts.py",  # runs a module on hosts, and opens the vault
+    "tests/unit/test_private_steps.py",
     "tests/unit/test_reading_verbs.py",  # runs whole playbooks against an API server and a registry
 )
 # ansible-core itself imports DSA before it loads any plugin. The same warning from any other module still shows.

@@ -13,7 +13,7 @@ import jsonschema
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import document
-from support.tree import CHECKOUT, plugin
+from support.tree import CHECKOUT, module_names, plugin
 
 FILE = CHECKOUT / "docs/output.schema.json"
 RESULTS = {
@@ -87,8 +87,11 @@ def schema():
     for verb, (module, paths) in document.SOURCES.items():
         kinds = get_type_hints(named(RESULTS[verb])) | shapes.get(verb, {})
         found = of({name: kinds[name] for name in (path.rpartition(".")[2] for path in paths.split())})
-        assert {path.partition(".")[0] for path in paths.split()} <= set(yaml.safe_load(plugin("modules", module).RETURN) | kinds)
-        told = f"docs/reference/modules/{module}.md explains the fields. Null if the run ended without this answer."
+        is_module = module in module_names()
+        returned = yaml.safe_load(plugin("modules", module).RETURN) if is_module else {}
+        assert {path.partition(".")[0] for path in paths.split()} <= set(returned | kinds)
+        page = f"modules/{module}.md" if is_module else "playbooks.md#json-for-scripts"
+        told = f"docs/reference/{page} explains the fields. Null if the run ended without this answer."
         results[verb] = {"description": told, **found, "type": ["object", "null"]}
     head = of({"format": int, **texts("verb environment"), "exit_status": int, "error": str, "warnings": [str], "result": Any})
     cases = [

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import ast
 import importlib
+import re
 import subprocess
 from collections.abc import Iterator
 from functools import cache
@@ -45,7 +46,26 @@ def role_names() -> list[str]:
 
 
 def module_names() -> list[str]:
+    """The modules that users may call."""
     return sorted(path.stem for path in (PLUGINS / "modules").glob("*.py"))
+
+
+def step_names() -> list[str]:
+    """The private steps of our playbooks and roles."""
+    return sorted(path.name.removesuffix(".step.yml") for path in (PLUGINS / "action").glob("*.step.yml"))
+
+
+def action_names() -> list[str]:
+    """All modules and steps."""
+    return sorted(path.stem for path in (PLUGINS / "action").glob("*.py"))
+
+
+def package_of(action: str) -> Path:
+    """The package of the core whose ``task.py`` does the work of a module or step."""
+    code = (PLUGINS / f"action/{action}.py").read_text()
+    imported = re.search(r"\.module_utils\.(\S+) import .*\btask\b", code)
+    assert imported, f"plugins/action/{action}.py imports task from its package"
+    return CORE.joinpath(*imported[1].split("."))
 
 
 @cache
@@ -75,19 +95,14 @@ def load_yaml(path: Path) -> Any:
 
 
 def plugin(kind: str, name: str) -> Any:
-    """The Python module of a plugin, for example ``plugin("modules", "preflight")``."""
+    """The Python module of a plugin, for example ``plugin("modules", "vpc")``."""
     return importlib.import_module(f"ansible_collections.slipway.platform.plugins.{kind}.{name}")
 
 
 def documentation(name: str) -> dict[str, Any]:
-    """A module's DOCUMENTATION with its documentation fragments merged in, as ansible-doc shows it."""
+    """The documentation of a module or step with its fragments merged in, as ansible-doc shows it."""
     document: dict[str, Any] = plugin("module_utils", "_base.documented").page(name)
     return document
-
-
-def is_step(name: str) -> bool:
-    """Return whether a module is marked as a step of our playbooks."""
-    return "slipway.platform.step" in documentation(name).get("extends_documentation_fragment", [])
 
 
 def tasks_of(path: Path) -> Iterator[dict[str, Any]]:

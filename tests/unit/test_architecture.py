@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import ast
-import importlib
 import inspect
 import re
 import sys
@@ -17,7 +16,23 @@ import jinja2.meta
 import yaml
 from radon.visitors import ComplexityVisitor
 from support.rules import for_all
-from support.tree import CHECKOUT, CORE, PLUGINS, code_lines, module_names, parse, plugin, project_files, python_files, relative, role_names, tasks_of
+from support.tree import (
+    CHECKOUT,
+    CORE,
+    PLUGINS,
+    action_names,
+    code_lines,
+    module_names,
+    package_of,
+    parse,
+    plugin,
+    project_files,
+    python_files,
+    relative,
+    role_names,
+    step_names,
+    tasks_of,
+)
 
 CORE_FILES = sorted(CORE.rglob("*.py"))
 ROLES = CHECKOUT / "roles"
@@ -115,20 +130,30 @@ def test_modules_are_thin() -> None:
     assert not found, f"{', '.join(found)}, more than {MODULE_LINES}: what decides or acts belongs in module_utils"
 
 
-def test_every_module_has_its_action() -> None:
-    actions = {path.stem for path in (PLUGINS / "action").glob("*.py")}
-    assert actions == set(module_names()), "a module is plugins/modules/<name>.py, its documentation, and plugins/action/<name>.py, which names its code"
+def test_every_action_is_a_module_or_a_step() -> None:
+    advice = "plugins/action/<name>.py needs either plugins/modules/<name>.py or plugins/action/<name>.step.yml"
+    assert action_names() == sorted([*module_names(), *step_names()]), advice
+
+
+def test_a_step_says_that_it_is_private() -> None:
+    docstrings = {name: ast.get_docstring(parse(PLUGINS / f"action/{name}.py")) or "" for name in action_names()}
+    private = [name for name, text in docstrings.items() if text.startswith("Private step: ")]
+    assert private == step_names(), 'the docstring of a step, and of no module, begins with "Private step: "'
 
 
 @for_all(module_names())
-def test_the_code_of_a_module_is_where_one_looks_for_it(name: str) -> None:
-    documentation = (PLUGINS / "modules" / f"{name}.py").read_text()
-    said = re.search(r"^# Code: plugins/(module_utils/\S+)/task\.py$", documentation, re.MULTILINE)
-    assert said, f"plugins/modules/{name}.py says below its licence where the code is: # Code: plugins/module_utils/<package>/task.py"
-    package = f"ansible_collections.slipway.platform.plugins.{said[1].replace('/', '.')}"
-    task = importlib.import_module(f"{package}.task")
+def test_a_module_says_where_its_code_is(name: str) -> None:
+    line = f"# Code: {relative(package_of(name))}/task.py"
+    lines = (PLUGINS / f"modules/{name}.py").read_text().splitlines()
+    assert line in lines, f"plugins/modules/{name}.py says below its licence: {line}"
+
+
+@for_all(action_names())
+def test_the_code_of_an_action_is_where_one_looks_for_it(name: str) -> None:
+    package = package_of(name)
+    task = plugin("module_utils", ".".join([*package.relative_to(CORE).parts, "task"]))
     code = getattr(task, name, None)
-    assert code, f"plugins/{said[1]}/task.py has no function {name}"
+    assert code, f"{relative(package)}/task.py has no function {name}"
     taken = [parameter.annotation for parameter in inspect.signature(code).parameters.values()]
     assert taken[1:3] == ["bool", "Progress"], f"{name}() takes (params, check_mode, progress)"
     action = plugin("action", name).ActionModule

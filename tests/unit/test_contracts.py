@@ -9,15 +9,27 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
+import jsonschema
 import pytest
 import yaml
 from ansible.plugins.loader import fragment_loader
-from ansible.utils.plugin_docs import get_docstring
+from ansible.utils.plugin_docs import add_fragments, get_docstring
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES
 from support.rules import for_all
 from support.steps import brought_in
-from support.tree import CHECKOUT, PLUGINS, documentation, is_step, load_yaml, module_names, plugin, role_names, tasks_of
+from support.tree import (
+    CHECKOUT,
+    PLUGINS,
+    action_names,
+    documentation,
+    load_yaml,
+    module_names,
+    plugin,
+    role_names,
+    step_names,
+    tasks_of,
+)
 
 ROLES = CHECKOUT / "roles"
 SHARED_TAGS = (["ingress", "observability"],)  # the gateway creates the namespace of the pages, so that check comes before either role
@@ -164,7 +176,7 @@ def test_the_readme_shows_purpose_example_and_result(role: str) -> None:
     text = path.read_text()
     missing = [word for word in (f"slipway.platform.{role}", f"{role}_result") if word not in text]
     assert not missing, f"roles/{role}/README.md does not mention {', '.join(missing)}: show one example and what the role returns"
-    unknown = set(re.findall(rf"\b{role}_\w+", text)) - set(inputs(role)) - {f"{role}_result"} - set(module_names())
+    unknown = set(re.findall(rf"\b{role}_\w+", text)) - set(inputs(role)) - {f"{role}_result"} - set(action_names())
     assert not unknown, f"roles/{role}/README.md mentions {', '.join(sorted(unknown))}, which the role does not take"
 
 
@@ -317,11 +329,12 @@ def names_cluster(options) -> bool:
     return {"kubeconfig", "context"} <= options.keys()
 
 
-@for_all(module_names())
+@for_all(action_names())
 def test_no_option_of_a_connection_has_a_second_meaning(name: str) -> None:
     """The action takes these options away before the core gets the rest."""
-    fragments = [full.removeprefix("slipway.platform.") for full in documentation(name)["extends_documentation_fragment"]]
-    own = documented.own_options(plugin("modules", name).DOCUMENTATION + "\noptions: {}" * lacks_options(name))
+    page = documented.own_page(name)
+    fragments = [full.removeprefix("slipway.platform.") for full in page.get("extends_documentation_fragment", ())]
+    own = page.get("options", {})
     for connection in {"cluster", "cluster.kubeconfig", "aws.keys"}.intersection(fragments):
         shared = documented.fragment(connection)
         taken = {*shared, *(alias for option in shared.values() for alias in option.get("aliases", ()))} - {"kubeconfig"}
@@ -329,32 +342,28 @@ def test_no_option_of_a_connection_has_a_second_meaning(name: str) -> None:
         assert not taken & {*own, *(option for options in others for option in options)}, f"{name} and {connection}"
 
 
-def lacks_options(name: str) -> bool:
-    return "\noptions:" not in plugin("modules", name).DOCUMENTATION
-
-
 def test_every_module_that_needs_a_cluster_takes_the_kubeconfig_of_its_group() -> None:
-    taken = {name: documentation(name).get("options", {}) for name in module_names()}
+    taken = {name: documentation(name).get("options", {}) for name in action_names()}
     needing = [name for name, own in taken.items() if names_cluster(own) or own.get("kubeconfig", {}).get("required")]
     # With the group's kubeconfig, image_scan would begin to scan a cluster.
     assert members("k8s") == [name for name in needing if name != "image_scan"]
 
 
 def test_every_public_module_that_reaches_a_cluster_takes_each_way_to_name_it() -> None:
-    public = {name: documentation(name).get("options", {}) for name in module_names() if not is_step(name)}
+    public = {name: documentation(name).get("options", {}) for name in module_names()}
     with_a_path = [name for name, own in public.items() if "kubeconfig" in own and not names_cluster(own)]
     # The kubeconfig of these is a file that they write, or a part of an environment that a playbook describes.
     assert with_a_path == ["eks_access_entry", "kind_certificates", "kind_cluster", "promotion_record"]
 
 
 def test_every_public_module_lists_its_requirements() -> None:
-    assert [name for name in module_names() if not is_step(name) and not documentation(name).get("requirements")] == []
+    assert [name for name in module_names() if not documentation(name).get("requirements")] == []
 
 
 @pytest.mark.parametrize("group", ["aws", "registry_access"])
 def test_every_module_with_the_options_of_a_group_takes_its_defaults(group: str) -> None:
     shared = documented.fragment(group)
-    assert members(group) == [name for name in module_names() if set(shared) <= set(documentation(name).get("options", {}))]
+    assert members(group) == [name for name in action_names() if set(shared) <= set(documented.options(name))]
 
 
 def plain(options: dict[str, Any]) -> dict[str, Any]:
@@ -373,10 +382,20 @@ def plain(options: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-@for_all(module_names())
+def read_by_ansible(name: str) -> dict[str, Any]:
+    if name in module_names():
+        file = PLUGINS / f"modules/{name}.py"
+        return get_docstring(str(file), fragment_loader, collection_name="slipway.platform")[0]
+    file = PLUGINS / f"action/{name}.step.yml"
+    page = {"options": {}} | load_yaml(file)
+    add_fragments(page, str(file), fragment_loader)
+    return page
+
+
+@for_all(action_names())
 def test_a_module_takes_what_its_documentation_says(name: str) -> None:
     """Ansible's own reader is the measure for ours."""
-    page = get_docstring(str(PLUGINS / f"modules/{name}.py"), fragment_loader, collection_name="slipway.platform")[0]
+    page = read_by_ansible(name)
     written, real = plain(page.get("options", {})), plain(plugin("action", name).ActionModule.argument_spec)
     differences = [f"{option} is documented and not taken" for option in written.keys() - real.keys()]
     differences += [f"{option} is taken and not documented" for option in real.keys() - written.keys()]
@@ -405,7 +424,7 @@ def paths(options: dict[str, Any], above: str) -> Iterator[str]:
 
 
 def options_like(pattern: str) -> dict[str, dict[str, Any]]:
-    every = (path for name in module_names() for path in paths(documented.options(name), name))
+    every = (path for name in action_names() for path in paths(documented.options(name), name))
     found = {path: option_at(path) for path in every if re.fullmatch(pattern, path)}
     assert found, f"no option is like {pattern}"
     return found
@@ -474,6 +493,29 @@ def test_the_cluster_repeats_the_fragment_of_the_login_exactly() -> None:
     assert documented.options("kind_cluster")["login"] == documented.options("cluster_access")["login"]
 
 
+def object_of(keys: dict[str, Any], required: list[str]) -> dict[str, Any]:
+    return {"type": "object", "properties": keys, "required": required, "additionalProperties": False}
+
+
+OPTIONS = {"type": "object", "additionalProperties": {"$ref": "#/$defs/option"}}
+OPTION = {
+    **dict.fromkeys(("description", "default", "choices", "aliases"), True),
+    **{key: {"enum": list(TYPES)} for key in ("type", "elements")},
+    "required": {"type": "boolean"},
+    "suboptions": OPTIONS,
+}
+STEP = dict.fromkeys(("description", "requirements", "check_mode", "extends_documentation_fragment"), True)
+
+
+@for_all(step_names())
+def test_the_file_of_a_step_has_only_known_keys(name: str) -> None:
+    """ansible-test checks this only for modules. The reader would skip a misspelt ``required`` or ``choices``."""
+    schema = object_of(STEP | {"options": OPTIONS}, ["description", "check_mode"])
+    schema["$defs"] = {"option": object_of(OPTION, ["type"])}
+    mistakes = jsonschema.Draft202012Validator(schema).iter_errors(documented.own_page(name))
+    assert [f"{name}.step.yml, {mistake.json_path}: {mistake.message}" for mistake in mistakes] == []
+
+
 @for_all(module_names())
 def test_a_module_documents_itself(name: str) -> None:
     module = plugin("modules", name)
@@ -482,8 +524,6 @@ def test_a_module_documents_itself(name: str) -> None:
     problems += [f"attribute {key} is missing" for key in ("check_mode", "diff_mode", "become") if key not in document.get("attributes", {})]
     background = document["attributes"].get("async", {}).get("support") == "full"
     problems += [] if background == plugin("action", name).ActionModule._supports_async else ["the attribute async differs from the action"]
-    is_marked = document["short_description"].startswith("(internal) ")
-    problems += [] if is_marked == is_step(name) else ["a step, and no other module, begins with (internal)"]
     problems += [f"module is {document.get('module')}"] if document.get("module") != name else []
     examples = yaml.safe_load(module.EXAMPLES) or []
     used = {key for task in examples for key in task if "." in key}

@@ -21,7 +21,7 @@ from support import index
 from support.documents import calls, commands
 from support.installed import User, built_file
 from support.playbooks import ansible_playbook
-from support.tree import CHECKOUT, is_step, load_yaml, module_names, project_files, relative
+from support.tree import CHECKOUT, load_yaml, module_names, project_files, relative
 
 PLAYBOOKS = [path for path in project_files() if relative(path).startswith("playbooks/") and path.suffix == ".yml"]
 
@@ -182,6 +182,6 @@ def test_changelog_and_version_added_agree_with_the_collection() -> None:
 
 def test_the_promise_of_compatibility_covers_each_module_and_role() -> None:
     guarded = json.loads((CHECKOUT / "scripts/surface.json").read_text())
-    modules = [f"modules/{name}" for name in module_names() if not is_step(name)]
+    modules = [f"modules/{name}" for name in module_names()]
     public = [*modules, *(f"roles/{path.parent.name}/main" for path in CHECKOUT.glob("roles/*/tasks"))]
-    assert [name for name in public if name not in guarded] == [], "run python scripts/surface.py, or mark the module as a step"
+    assert [name for name in public if name not in guarded] == [], "run python scripts/surface.py"

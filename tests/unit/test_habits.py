@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils import _habits
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import spec_of
 from support import actions, aws, kube_api
 from support.playbooks import ansible_playbook
-from support.tree import CHECKOUT
+from support.tree import module_names
 
 pytestmark = pytest.mark.slow
 
@@ -225,9 +225,8 @@ def with_path(spec, names, path):
 def test_every_path_of_a_public_module_is_found_beside_the_playbook(tmp_path):
     (tmp_path / "beside").touch()
     files = _habits._Files([str(tmp_path)], None, ExitStack(), ".")
-    modules = [path.stem for path in CHECKOUT.glob("plugins/modules/*.py") if "platform.step" not in path.read_text()]
     missed = set()
-    for spec in map(spec_of, modules):
+    for spec in map(spec_of, module_names()):
         for names in path_options(spec):
             if files.within(spec, with_path(spec, names, "beside"), "") != with_path(spec, names, f"{tmp_path}/beside"):
                 missed.add(".".join(names))

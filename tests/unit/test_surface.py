@@ -53,7 +53,7 @@ def test_additions_and_newer_versions_are_no_break(tool: Any) -> None:
 def test_only_modules_for_users_are_promised(tool: Any) -> None:
     guarded = json.loads(tool.BASELINE.read_text())
     modules = {name.split("/")[1] for name in guarded if name.startswith("modules/")}
-    assert set(filter(tool.is_step, modules)) == {"backup_access"}
+    assert modules == set(tool.module_names())
     assert "image_promote" in modules
 
 

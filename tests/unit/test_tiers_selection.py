@@ -31,7 +31,9 @@ PROJECT = {
     "molecule/web/vars.yml": "molecule_needs: []\n",
     "plugins/action/web.py": 'ActionModule = action("_web.task.web")\n',
     "plugins/modules/web.py": 'A = """\nextends_documentation_fragment:\n  - slipway.platform.shared.part\nnotes: slipway.platform.other:\n"""',
-    "plugins/modules/alike.py": "\nextends_documentation_fragment: [slipway.platform.gone, slipway.platform.listed]\n",
+    "plugins/action/alike.step.yml": """a: M(slipway.platform.other)
+extends_documentation_fragment: [slipway.platform.gone, slipway.platform.listed]
+""",
     "plugins/modules/read.py": "",
     "plugins/modules/other.py": "\nextends_documentation_fragment: [slipway.platform.other]\n",
     "plugins/action/other.py": "",

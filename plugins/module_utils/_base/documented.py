@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the options of modules from their documentation, as argument specs. Do not change the shared results."""
+"""Read the options of modules and private steps as argument specs. Do not change the shared results."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _KEYS = ("type", "elements", "required", "default", "aliases")
 
 @cache
 def options(module: str) -> Spec:
-    """Return the options of a module, with those of its fragments."""
+    """Return the options of a module or step, with those of its fragments."""
     return _spec(page(module).get("options", {}))
 
 
@@ -48,8 +48,7 @@ def role_default(role: str, variable: str) -> Any:
 
 def page(module: str) -> dict[str, Any]:
     """Return a module's documentation, with the options and attributes of its fragments. Its own come last, and win."""
-    code = (ROOT / f"plugins/modules/{module}.py").read_text(encoding="utf-8")  # an import may load Ansible
-    found = _parsed(code.split('DOCUMENTATION = r"""')[1].partition('"""')[0])
+    found = own_page(module)
     for name in found.get("extends_documentation_fragment", ()):
         shared = _fragment(name.removeprefix("slipway.platform."))
         for section in ("options", "attributes"):
@@ -57,6 +56,15 @@ def page(module: str) -> dict[str, Any]:
         if "requirements" in shared:
             found["requirements"] = [*found.get("requirements", ()), *shared["requirements"]]
     return found
+
+
+def own_page(module: str) -> dict[str, Any]:
+    """Return a module's ``DOCUMENTATION``, or the file that a private step has in its place."""
+    of_step = ROOT / f"plugins/action/{module}.step.yml"
+    if of_step.exists():
+        return _parsed(of_step.read_text(encoding="utf-8"))
+    code = (ROOT / f"plugins/modules/{module}.py").read_text(encoding="utf-8")  # an import may load Ansible
+    return _parsed(code.split('DOCUMENTATION = r"""')[1].partition('"""')[0])
 
 
 @cache

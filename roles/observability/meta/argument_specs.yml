@@ -12,6 +12,7 @@ argument_specs:
       - With a team's own stack, C(stack) has the address of each server and C(environment) the label of its series, in place of C(url) and C(login).
       - On AWS, the result has C(profile), C(alarms) (their prefix), C(topics) (ARNs by name), C(log_groups), C(otlp), and C(cloudwatch) with the names that
         C(verify.yml) looks for.
+      - The reference of an inventory's variables describes the keys of receivers, tolerations and a team's servers.
       - The gateway must serve O(observability_hostname), and routes of O(observability_namespace). Give both to the role ingress, in C(ingress_hostnames) and
         C(ingress_route_namespaces).
     options:
@@ -92,7 +93,7 @@ argument_specs:
         default: false
         version_added: 0.1.0
       observability_receivers:
-        description: Receivers of alerts, as the module observability_config takes them. Without any, alerts are only shown on the pages.
+        description: Receivers of alerts. Without any, alerts are only shown on the pages.
         type: list
         elements: dict
         default: []
@@ -198,7 +199,7 @@ argument_specs:
         type: int
         default: 300
       observability_prometheus:
-        description: The team's Prometheus, as the module observability_stack_info takes it. Required with O(observability_provider=existing).
+        description: The team's Prometheus. Required with O(observability_provider=existing).
         type: dict
         default: {}
         version_added: 0.1.0

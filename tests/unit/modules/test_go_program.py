@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -12,6 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, elf, platforms
 from support.actions import run
+from support.playbooks import HERE, ansible_playbook
 
 pytestmark = pytest.mark.slow
 
@@ -105,3 +107,18 @@ def test_bad_input_is_told_before_anything_is_compiled(source: Path, wrong: dict
     assert result["failed"] is True
     assert message in result["msg"]
     assert not list(source.parent.glob("cache/slipway/programs/*/*/*"))
+
+
+def test_a_task_with_async_compiles_in_the_background(source: Path, tmp_path: Path) -> None:
+    options = {"source": str(source), "programs": PROGRAMS, "symbols": {"main.release": "v9"}}
+    wait = {"register": "job", "until": "job is finished", "retries": 120, "delay": 1}
+    tasks = [
+        {"slipway.platform.go_program": options, "async": 120, "poll": 0, "register": "started"},
+        {"ansible.builtin.async_status": {"jid": "{{ started.ansible_job_id }}"}, **wait},
+    ]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    done = ansible_playbook(tmp_path / "play.yml", *HERE, extra={"ansible_async_dir": str(tmp_path / "jobs")})
+    assert done.returncode == 0, done.stdout
+    found = run("go_program", check_mode=True, **options)
+    assert not found["changed"]
+    assert printed(found, "app") == "app v9"

@@ -18,7 +18,7 @@ def test_a_build_in_the_background_needs_no_more_options_than_another(monkeypatc
     monkeypatch.setattr(node_image, "inspect_only", lambda request, progress: asked.append(request) or SimpleNamespace(changed=True))
     monkeypatch.setattr(ActionModule, "_execute_module", lambda self, **given: given)
     args = {"files": "/files", "kubernetes_version": "v1.35.4"}
-    task: Any = SimpleNamespace(args=args, check_mode=False, async_val=3600)
+    task: Any = SimpleNamespace(args=args, check_mode=False, async_val=3600, action="kind_node_image")
     nothing: Any = None
     started = ActionModule(task, nothing, nothing, nothing, nothing, nothing).run(task_vars={})
     assert (started["module_args"], started["wrap_async"]) == (args, True)
