@@ -15,7 +15,6 @@ import sys
 from collections.abc import Iterable, Iterator
 from configparser import ConfigParser
 from fnmatch import fnmatchcase
-from itertools import groupby
 from pathlib import Path
 from typing import Any
 
@@ -28,7 +27,6 @@ sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 from ansible_collections.slipway.platform.plugins.module_utils._base import limits, verbs  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema, variables  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import DANGERS  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import upgrade_steps  # noqa: E402
 from support import index as manual  # noqa: E402
 from support.tree import CORE, action_names, documentation, module_names, package_of, plugin, step_names  # noqa: E402
 
@@ -88,7 +86,6 @@ def pages() -> dict[Path, str]:
     index += ["", "## Attributes of all modules", "", "| Attribute | Support | |", "| --- | --- | --- |", *attribute_rows(SHARED)]
     written[Path("inventory.md")] = inventory_page()
     written[Path("verbs.md")] = verbs_page()
-    written[Path("upgrade-steps.md")] = upgrade_steps_page()
     written[Path("waivers.md")] = waivers_page()
     written[Path("limits.md")] = limits_page()
     written[Path("README.md")] = "\n".join(index) + "\n"
@@ -169,16 +166,6 @@ def verb_section(name: str, verb: verbs.Verb, start: str) -> list[str]:
     lines += ["", "| Option | Meaning |", "| --- | --- |", *rows] if rows else []
     examples = [f"`{example.format(service='shop')}`" for example in verb.examples]
     return [*lines, "", f"Examples: {'; '.join(examples)}"]
-
-
-def upgrade_steps_page() -> str:
-    lines = ["# Upgrade steps", "", "Take these steps after you [upgrade a project](../start/upgrade.md#upgrade-a-project), and before you deploy."]
-    lines += ["A step applies only if you see its sign. `git diff` shows what a file had before the upgrade.", ""]
-    lines += ["`upgrade` prints the steps that are marked as printed, if they apply. Check the other signs yourself."]
-    for topic, steps in groupby(upgrade_steps.table(), lambda step: step.topic):
-        lines += ["", f"## {topic}", "", "| Sign | Step | Printed |", "| --- | --- | --- |"]
-        lines += [f"| {step.sign} | {step.action} | {'yes' if step.conditions else ''} |" for step in steps]
-    return "\n".join(lines) + "\n"
 
 
 def waivers_page() -> str:

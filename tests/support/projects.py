@@ -25,7 +25,7 @@ def install(folder: Path) -> Path:
     shutil.copytree(CHECKOUT / "examples/project", folder / "examples/project")
     shutil.copytree(CHECKOUT / "inventories", folder / "inventories", symlinks=True)
     shutil.copytree(CHECKOUT / ".devcontainer", folder / ".devcontainer")
-    others = ("examples/earlier-projects.txt", "requirements.lock", "galaxy.yml", "slipway", "ansible.cfg")
+    others = ("requirements.lock", "galaxy.yml", "slipway", "ansible.cfg")
     for name in (*others, ".gitattributes", ".gitignore"):
         shutil.copy(CHECKOUT / name, folder / name)
     return folder

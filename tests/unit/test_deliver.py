@@ -362,7 +362,7 @@ def test_mistakes_are_told_before_anything_is_installed(pipeline: Pipeline, argu
 
 # --- AWS accepts the pipeline's token
 
-ROLE = "arn:aws:iam::111122223333:role/slipway-deliver"
+ROLE = "arn:aws:iam::111122223333:role/slipway-deliver-dev"
 
 
 class GitHub(BaseHTTPRequestHandler):
@@ -416,10 +416,10 @@ def test_without_a_token_nothing_is_deployed(tmp_path: Path, github: str) -> Non
     assert "wrong" not in done.stdout + done.stderr
 
 
-def test_each_environment_has_its_own_role_if_the_pipeline_says_so(tmp_path: Path) -> None:
-    pipeline = Pipeline(tmp_path, "111122223333", {"ID_TOKEN": "planted", "SLIPWAY_ROLES": "slipway-deliver"})
+def test_the_pipeline_names_the_roles(tmp_path: Path) -> None:
+    pipeline = Pipeline(tmp_path, "111122223333", {"ID_TOKEN": "planted", "SLIPWAY_ROLES": "shop"})
     assert pipeline.run(DELIVER, "stage", "drill").returncode == 0
-    assert pipeline.calls("ansible-playbook")[0].startswith(f"planted for {ROLE}-stage: ")
+    assert pipeline.calls("ansible-playbook")[0].startswith("planted for arn:aws:iam::111122223333:role/shop-stage: ")
 
 
 # --- GitHub's schedule starts only the jobs that have work

@@ -71,15 +71,11 @@ def _claims(origin: jobs.Origin) -> list[str]:
 
 @dataclass(frozen=True)
 class Authorship:
-    """``current``: the entries of the installed Slipway. ``earlier``: the texts of those whose locks had no marks.
-
-    ``origins``: the values that the project's files may have.
-    """
+    """``current``: the entries of the installed Slipway. ``origins``: the values that the project's files may have."""
 
     folder: Path
     locked: Lock
     current: Mapping[str, Entry]
-    earlier: Mapping[str, Sequence[Entry]]
     origins: Sequence[jobs.Origin]
 
     def base(self, path: str) -> Marks | None:
@@ -88,25 +84,32 @@ class Authorship:
         text = lock.text_of(file)
         if file.is_symlink() or not text or "\N{REPLACEMENT CHARACTER}" in text:
             return None
-        own, entry = self.own(path).marks, self.locked.entries.get(path)
+        own, written = self.own(path).marks, self.written(path)
+        entry = self.locked.entries.get(path)
         if entry and entry.digest == lock.digest_of(text):
             return own
-        candidates = [known.marks for known in self._texts(path)]
-        closest = min(candidates, key=lambda marks: len(set(marks) ^ set(own)), default=())
-        return closest if merging.comes_from(own, closest) else None
+        if not entry:
+            return own if own == self.current[path].marks else None
+        return written if merging.comes_from(own, written) else None
 
     def own(self, path: str) -> Text:
         return marked(path, lock.text_of(self.folder / path), self.origins)
 
-    def known_marks(self, path: str) -> set[str]:
-        """Return the marks of all lines that Slipway may have written into a file."""
-        return {mark for known in self._texts(path) for mark in known.marks}
+    def written(self, path: str) -> Marks:
+        """Return the marks of the lines that Slipway wrote into a file; none if the lock does not tell them."""
+        entry = self.locked.entries.get(path, Entry(""))
+        if entry.marks:
+            return entry.marks
+        if entry.digest == self.current[path].digest:
+            return self.current[path].marks
+        is_unchanged = entry.digest == lock.digest_of(lock.text_of(self.folder / path))
+        return self.own(path).marks if is_unchanged else ()
 
     def renewed(self, file: File, base: Marks) -> Merged:
         """Return the new text of a file with the team's changes, and those of them that it lacks."""
         own, new = self.own(file.path), marked(file.path, file.text, self.origins)
         if is_trust(file.path):  # a line of the old policy may let in somebody whom the new one keeps out
-            known = {*new.marks, *base, *self.known_marks(file.path)}
+            known = {*new.marks, *base, *self.written(file.path)}
             added = merging.overwrite((), own, new).lost
             lost = [line for line in added if own.marks[line.number - 1] not in known]
             return Merged(file.text, lost or merging.brought_back(base, own, new))
@@ -119,14 +122,6 @@ class Authorship:
             merged = merging.overwrite(base, own, new)
             merged = replace(merged, lost=merged.lost or merging.brought_back(base, own, new))
         return replace(merged, lost=doubled.with_key_lines(merged.lost, before, replace(file, text=merged.text)))
-
-    def _texts(self, path: str) -> list[Entry]:
-        entry = self.locked.entries.get(path)
-        if entry and entry.marks:
-            return [entry]
-        texts = [*self.earlier.get(path, ()), *([self.current[path]] if path in self.current else [])]
-        locked_texts = [text for text in texts if entry and text.digest == entry.digest]
-        return locked_texts or texts
 
 
 def _without_doubled_keys(before: File, merged: Merged) -> Merged:

@@ -1,9 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file ``slipway.lock``: which files of a project Slipway wrote, with which lines, and which Slipway that was.
-
-Earlier releases of Slipway read only its hashes and its branch, and pass over the other lines.
-"""
+"""The file ``slipway.lock``: which files of a project Slipway wrote, with which lines, and which Slipway that was."""
 
 from __future__ import annotations
 
@@ -21,8 +18,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.scaf
 
 PATH = "slipway.lock"
 MAIN = jobs.Origin().branch
-EARLIER = "examples/earlier-projects.txt"
-"""The texts that Slipway wrote before its locks had marks: path, hash and marks of each."""
 _HEAD = "# ./slipway local upgrade knows the files and lines that Slipway wrote by these hashes.\n"
 _CONFLICT = re.compile(r"^(?:<{7}|>{7}) ", re.MULTILINE)
 
@@ -47,10 +42,6 @@ class Lock:
     version: str = ""
     edition: str = ""
     former: tuple[str, ...] = ()
-
-    @property
-    def has_marks(self) -> bool:
-        return any(entry.marks for entry in self.entries.values())
 
     def file(self) -> File:
         branch = self.branch if self.branch != MAIN else ""
@@ -82,16 +73,6 @@ def read(folder: Path) -> Lock:
     version, edition, former = (values.pop(name, "") for name in ("version", "edition", "former"))
     entries = {path: Entry(digest, marks.get(path, ())) for path, digest in values.items()}
     return Lock(entries, branch, version, edition, tuple(former.split()))
-
-
-def earlier(collection: Path) -> dict[str, list[Entry]]:
-    """Return the earlier texts of each file."""
-    texts: dict[str, list[Entry]] = {}
-    for line in (collection / EARLIER).read_text().splitlines():
-        if not line.startswith("#"):
-            path, digest, marks = line.split()
-            texts.setdefault(path, []).append(Entry(digest, _marks(marks)))
-    return texts
 
 
 def text_of(path: Path) -> str:

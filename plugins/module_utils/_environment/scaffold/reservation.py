@@ -51,10 +51,10 @@ def filled(files: Sequence[File], name: str, block: int) -> list[File]:
 
     written = [replace(file, text=text(file)) for file in files]
     inventory = next((file.text for file in written if file.path == INVENTORY), "")
-    return [beside_local(file, inventory) for file in written]
+    return [_beside_local(file, inventory) for file in written]
 
 
-def beside_local(file: File, inventory: str) -> File:
+def _beside_local(file: File, inventory: str) -> File:
     """Give the settings of molecule's scenario the upper half of local's block. ``inventory``: local's settings."""
     if file.path != _SCENARIO:
         return file

@@ -119,17 +119,13 @@ def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: 
     steps = list(upgrade.steps(folder, planned, pin))
     if not check_mode:
         upgrade.refuse_loss(folder, planned)
-        # The new policies take their accounts from the obsolete ones, and the lock says that all is done.
-        write(folder, [file for file in planned.written if file.path != lock.PATH])
-        for path in planned.removed:
-            (folder / path).unlink()
-        write(folder, [file for file in planned.written if file.path == lock.PATH])
+        write(folder, planned.written)  # the lock is the last one, and says that all is done
     after = {each.path: each.text for each in planned.written}
     for line in _outcome(planned, check_mode):
         progress(line)
     for line in (*(() if pin else pins.UNKNOWN), *(["Next:"] if steps else []), *(f"  {each}" for each in steps)):
         progress(line)
-    shown = [diff(File(path, after.get(path, ""))) | {"before": text} for path, text in planned.before.items()]
+    shown = [diff(File(path, after[path])) | {"before": text} for path, text in planned.before.items()]
     if not check_mode:
         upgrade.refuse_conflicts(planned, changed=bool(planned.before), steps=steps)
     return Result(str(folder), list(planned.before), planned.foreign, shown, steps)
@@ -137,10 +133,9 @@ def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: 
 
 def _outcome(planned: upgrade.Plan, check_mode: bool) -> Iterator[str]:
     """Yield a line about each file, and one about the whole."""
-    written = {each.path for each in planned.written}
     for path, text in planned.before.items():
         if path.removesuffix(upgrade.PROPOSED) not in planned.conflicts:
-            yield f"{path}: {'obsolete' if path not in written else 'outdated' if text else 'missing'}"
+            yield f"{path}: {'outdated' if text else 'missing'}"
     for path in planned.conflicts:
         yield f"{path}: stays as it is, since your changes conflict with Slipway's"
     yield from upgrade.notes(planned)

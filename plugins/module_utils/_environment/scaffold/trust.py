@@ -50,7 +50,7 @@ def read(params: Mapping[str, Any]) -> dict[str, str]:
 
 
 def found_in(folder: Path, branch: str) -> Origin:
-    """Return the values that a project's trust policies have, also those of the time of a role for each account.
+    """Return the values that a project's trust policies have.
 
     ``branch``: the one that Slipway last wrote into them.
     """
@@ -61,13 +61,12 @@ def found_in(folder: Path, branch: str) -> Origin:
     for values in found:  # users fill in only the files of their git host
         named |= {name: value for name, value in values.items() if value != usual[name]}
     accounts = {
-        name: account
+        path.parent.name: account
         for path, text in texts.items()
-        for name in (("dev", "stage") if path.parent.name == "nonprod" else (path.parent.name,))
         for account in re.findall(r"iam::(\d{12}):", text)
-        if account != SAMPLE_ACCOUNTS.get(name)
+        if account != SAMPLE_ACCOUNTS.get(path.parent.name)
     }
-    own = [text for path, text in texts.items() if path.parent.name in (*ON_AWS, "nonprod")]
+    own = [text for path, text in texts.items() if path.parent.name in ON_AWS]
     return Origin(**named, branch=_changed(branches("\n".join(own)), branch), accounts=accounts)
 
 

@@ -23,9 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.scaf
     jobs,
     lock,
     pins,
-    reservation,
     trust,
-    upgrade_steps,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.direction import Installed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION, GUESTS, LAST, ON_AWS, File
@@ -36,8 +34,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
 
 PROPOSED = ".new"
 """The ending of Slipway's text beside a file with a conflict. The conflict is open for as long as that text is there."""
-_PLAYBOOKS, _SCENARIO = ("site.yml", "promote.yml", "certificates.yml"), "molecule/default/"
-_OBSOLETE = (f"{IAM}nonprod/trust-github.json", f"{IAM}nonprod/trust-gitlab.json")
 _SECRET = re.compile(
     r"""://[^/\s]+@|[\w+-]{32}|(?:passw|secret|token|credential|_key|apikey|bearer)\w*["']?(?:\s*[:=](?!=)|\s+\S)""",
     re.IGNORECASE,
@@ -63,7 +59,7 @@ class Request:
 
 @dataclass
 class Plan:
-    """``before``: the text of each file that is written or removed; "" for a new one.
+    """``before``: the text of each file that is written; "" for a new one.
 
     ``left_behind``: the user's own policies and roles that trust another branch. ``foreign``: files of the team in the
     place of Slipway's. ``merged``: files that keep changes of the team. ``lost``: the team's lines that a new text lacks.
@@ -71,7 +67,6 @@ class Plan:
     """
 
     written: list[File] = field(default_factory=list)
-    removed: list[str] = field(default_factory=list)
     before: dict[str, str] = field(default_factory=dict)
     left_behind: list[str] = field(default_factory=list)
     foreign: list[str] = field(default_factory=list)
@@ -91,17 +86,15 @@ def plan(folder: Path, request: Request) -> Plan:
     origin = replace(present, **request.repository)
     origins = (origin, present, replace(present, branch=locked.branch))
     current = generated.entries(request.template)
-    authorship = Authorship(folder, locked, current, lock.earlier(installed.collection), origins)
+    authorship = Authorship(folder, locked, current, origins)
     former = _checked_direction(authorship, request)
     planned = Plan()
     entries = _plan_generated(planned, authorship, request, origin) | _plan_pins(planned, authorship, request)
     planned.written = list(_sparing(planned, authorship))
     planned.conflicts = [path for path in entries if path in planned.lost or (folder / f"{path}{PROPOSED}").exists()]
-    planned.written += _missing_starters(folder, request.template)
     planned.written.append(Lock(entries, origin.branch, installed.version, installed.edition, former).file())
     planned.written = [file for file in planned.written if file.text != text_of(folder / file.path)]
-    paths = (*(file.path for file in planned.written), *planned.removed)
-    planned.before = {path: text_of(folder / path) for path in paths}
+    planned.before = {file.path: text_of(folder / file.path) for file in planned.written}
     planned.left_behind = _of_other_branches(folder, planned.before, origin.branch)
     return planned
 
@@ -134,7 +127,7 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
     """Add the pipelines, scripts and policies. Return the entries of those that are Slipway's afterwards."""
     folder, locked = authorship.folder, authorship.locked
     files = [file for file in (*request.template, *jobs.policies(origin)) if generated.is_generated(file.path)]
-    bases = _bases(authorship, [*(file.path for file in files), *_OBSOLETE])
+    bases = _bases(authorship, [file.path for file in files])
     stale = _left_behind(folder, bases, {lock.MAIN, locked.branch} - {origin.branch})
     stale |= set(filter(generated.is_trust, bases)) if request.repository else set()
     entries = {}
@@ -143,7 +136,13 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
         path, entry = file.path, locked.entries.get(file.path, Entry(""))
         is_current = entry.digest == authorship.current[path].digest and path not in stale
         exists, is_listed = os.path.lexists(folder / path), path in locked.entries
-        if not (is_listed or _matters(path, exists, bases)):
+        if not (is_listed or _matters(path, exists, bases) or (exists and not locked.entries)):
+            continue
+        if exists and is_listed and not authorship.written(path):
+            # Nothing tells Slipway's old lines from the team's, so the whole file is a conflict.
+            planned.written.append(file)
+            planned.lost[path] = ()
+            entries[path] = authorship.current[path]
             continue
         # The team's text in the place of a current file needs no word until Slipway's text changes.
         if exists and path not in bases and not (is_current and entry.marks):
@@ -154,15 +153,7 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
         if not exists and not is_listed:
             planned.written.append(file)
         entries[path] = authorship.current[path]
-    _plan_removals(planned, authorship, bases)
     return entries
-
-
-def _plan_removals(planned: Plan, authorship: Authorship, bases: Mapping[str, Marks]) -> None:
-    for path in _OBSOLETE:
-        if path in bases:
-            planned.removed.append(path)
-            _renewed(planned, authorship, File(path, ""), bases[path])  # names the team's lines
 
 
 def _matters(path: str, exists: bool, written: Mapping[str, Marks]) -> bool:
@@ -174,10 +165,8 @@ def _bases(authorship: Authorship, paths: Sequence[str]) -> dict[str, Marks]:
     """Return the files of the project that Slipway wrote, each with the text from which it comes."""
     bases = {path: base for path in paths if (base := authorship.base(path)) is not None}
     # Teams fill in the trust policies, and tools lay them out anew.
-    locked = authorship.locked
     for path in filter(generated.is_trust, paths):
-        is_listed = path in locked.entries or (not locked.has_marks and _has_pipelines(bases))
-        if is_listed and (authorship.folder / path).is_file():
+        if path in authorship.locked.entries and (authorship.folder / path).is_file():
             bases.setdefault(path, ())
     return bases
 
@@ -201,7 +190,7 @@ def _plan_pins(planned: Plan, authorship: Authorship, request: Request) -> dict[
             continue
         if "\N{REPLACEMENT CHARACTER}" in own:
             raise InvalidInput(f"{file.path} is not UTF-8, so an upgrade would damage it: save it as UTF-8")
-        written = authorship.known_marks(file.path)
+        written = authorship.written(file.path)
         if file.path == pins.PACKAGES:
             pinned = pins.packages(own, file.text, written, request.downgrade)
         else:
@@ -216,8 +205,7 @@ def _plan_pins(planned: Plan, authorship: Authorship, request: Request) -> dict[
 def _has_pins(authorship: Authorship, path: str) -> bool:
     """Tell whether a list of requirements is Slipway's. That of an application may have the same name."""
     text = text_of(authorship.folder / path).lower()
-    is_marked = "slipway" in text or (not authorship.locked.has_marks and "ansible-core==" in text)
-    return bool(text) and (path in authorship.locked.entries or is_marked)
+    return bool(text) and (path in authorship.locked.entries or "slipway" in text)
 
 
 def refuse_loss(folder: Path, planned: Plan) -> None:
@@ -242,13 +230,8 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     if others and any(path.startswith((IAM, "scripts/")) for path in planned.before):
         yield f"the new files know only {', '.join(ON_AWS)}: adapt pipelines, scripts and trust policies for {others}"
     yield from (step for begin, step in _STEPS.items() if any(path.startswith(begin) for path in planned.before))
-    for name in ON_AWS if (folder / "scripts/deliver").exists() else ():
-        settings = "".join(map(text_of, sorted(folder.glob(f"inventories/{name}/group_vars/*.yml"))))
-        if "role/slipway-deliver" in settings and f"role/slipway-deliver-{name}" not in settings:
-            yield f"add the role slipway-deliver-{name} to eks_access of {name} as an admin, and deploy that first"
     if planned.before:
-        yield from (step.for_terminal() for step in upgrade_steps.applying(folder))
-        yield f"check the signs that no file of the project shows: {DOCUMENTATION}/reference/upgrade-steps.md"
+        yield f"read the breaking changes, and how to protect your data: {DOCUMENTATION}/start/upgrade.md"
         yield "run ./slipway ENVIRONMENT deploy --check"
 
 
@@ -271,7 +254,7 @@ def refuse_conflicts(planned: Plan, **facts: Any) -> None:
 def notes(planned: Plan) -> Iterator[str]:
     """Yield a line about each file and requirement of the team that stays in the place of Slipway's."""
     for path in planned.foreign:
-        yield f"{path}: stays as it is, since Slipway did not write it"
+        yield f"{path}: stays as it is, since {lock.PATH} does not say that Slipway wrote it"
     for own in planned.differing:
         yield f"your {_quoted(own.requirement)} stays; Slipway is tested with {own.tested}"
 
@@ -290,17 +273,6 @@ def _quoted(line: str) -> str:
     return "(not shown)" if _SECRET.search(line) else f"`{printable(line.strip())}`"
 
 
-def _missing_starters(folder: Path, template: Sequence[File]) -> Iterator[File]:
-    """Yield the playbooks and the scenario that the project lacks. Once there, they belong to the user."""
-    inventory = text_of(folder / reservation.INVENTORY)
-    has_own_scenario = os.path.lexists(folder / _SCENARIO / "molecule.yml")
-    for file in template:
-        is_of_scenario = file.path.startswith(_SCENARIO) or file.path == "requirements-test.txt"
-        is_wanted = bool(inventory) and not has_own_scenario if is_of_scenario else file.path in _PLAYBOOKS
-        if is_wanted and not os.path.lexists(folder / file.path):
-            yield reservation.beside_local(file, inventory)
-
-
 def _of_other_branches(folder: Path, written: Container[str], branch: str) -> list[str]:
     roles = (str(path.relative_to(folder)) for top in (IAM, VAULT) for path in sorted((folder / top).rglob("*.json")))
     return [path for path in roles if path not in written and trust.branches(text_of(folder / path)) - {branch}]
@@ -313,7 +285,7 @@ def _left_behind(folder: Path, paths: Iterable[str], former: set[str]) -> set[st
 
 def _unknown_to_pipelines(folder: Path) -> str:
     names = {path.parent.name for path in (*folder.glob("inventories/*/hosts*"), *folder.glob(f"{IAM}*/trust-*"))}
-    return printable(", ".join(sorted(names - {*ON_AWS, *GUESTS, "local", "nonprod"})))
+    return printable(", ".join(sorted(names - {*ON_AWS, *GUESTS, "local"})))
 
 
 def _has_pipelines(written: Iterable[str]) -> bool:

@@ -25,7 +25,7 @@ class Strict(yaml.BaseLoader):
 
 def renewed(folder, path, base, own, new):
     (folder / path).write_text(own)
-    authorship = generated.Authorship(folder, lock.read(folder), {}, {}, ())
+    authorship = generated.Authorship(folder, lock.read(folder), {}, ())
     return authorship.renewed(File(path, new), generated.marked(path, base).marks)
 
 

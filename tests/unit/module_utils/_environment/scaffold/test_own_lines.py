@@ -4,17 +4,14 @@
 
 from __future__ import annotations
 
-import json
 import random
 import shutil
 import subprocess
-import sys
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import merging
 from support.projects import PIN, REPOSITORY, commit, content, edit, install, run, upgrade_accepting
-from support.tree import CHECKOUT
 
 SERVICES = [{"name": "shop", "source": "services/shop"}]
 TEMPLATES = {
@@ -22,14 +19,6 @@ TEMPLATES = {
     ".gitattributes": ".gitattributes",
     **{path: f"examples/project/{path}" for path in (".gitlab-ci.yml", "scripts/deliver", ".github/workflows/tag.yml")},
 }
-EARLIER_NEW = """
-import json, pathlib, sys
-from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import project
-folder, collection = map(pathlib.Path, sys.argv[1:3])
-params = {"path": folder.name, "service": "", **json.loads(sys.argv[3])}
-project(params, False, print, Started(folder.parent, collection, ()))
-"""
 
 
 @pytest.fixture(autouse=True)
@@ -328,38 +317,3 @@ def test_a_lock_with_a_merge_conflict_is_refused(shop, slipway):
     edit(shop / "slipway.lock", "\n", "\n<<<<<<< HEAD\n")
     with pytest.raises(InvalidInput, match="merge conflict"):
         run(shop, slipway, upgrade=True)
-
-
-def made_by(earlier, shop, **options):
-    """Write a project with the code of an earlier commit."""
-    collection = shop.parent / "earlier/ansible_collections/slipway/platform"
-    collection.mkdir(parents=True)
-    archive = subprocess.run(["git", "archive", earlier], cwd=CHECKOUT, capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"this clone lacks the commit {earlier}")
-    subprocess.run(["tar", "--extract"], cwd=collection, input=archive.stdout, check=True)
-    argv = [sys.executable, "-c", EARLIER_NEW, str(shop), str(collection), json.dumps(options)]
-    subprocess.run(argv, cwd=shop.parent / "earlier", check=True)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("earlier", ["73ba42d4", "e21c0ba8"])
-@pytest.mark.parametrize("has_own", [False, True], ids=["as written", "with own lines"])
-def test_a_project_of_an_earlier_commit_becomes_like_a_new_one(slipway, tmp_path, earlier, has_own):
-    shop, own = tmp_path / "shop", {".gitlab-ci.yml": "unit:\n  script: [make test]\n"} if has_own else {}
-    shop.mkdir()
-    for path, own_text in own.items():
-        (shop / path).write_text(own_text)
-    made_by(earlier, shop, **REPOSITORY)
-    if has_own:
-        edit(shop / "scripts/deliver", "\n", "\n# own\n")
-    commit(shop)
-    done = run(shop, slipway, upgrade=True, commit=PIN)
-    run(tmp_path / "fresh/shop", slipway, commit=PIN, **REPOSITORY)
-    edit(tmp_path / "fresh/shop/scripts/deliver", "\n", "\n# own\n" if has_own else "\n")
-    generated = ("scripts/", ".git", "inventories/iam/", "inventories/vault/", "requirements.txt")
-    fresh, after = content(tmp_path / "fresh/shop") | own, content(shop)
-    paths = {"slipway", *(path for path in (*fresh, *after) if path.startswith(generated))} - {".gitignore"}
-    assert [path for path in paths if fresh.get(path) != after.get(path)] == []
-    assert (done.kept, [step for step in done.steps if "put back" in step]) == ([*own], [])
-    assert not run(shop, slipway, upgrade=True, commit=PIN).changed

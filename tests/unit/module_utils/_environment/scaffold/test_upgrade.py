@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import shutil
 import subprocess
@@ -11,10 +12,8 @@ import sysconfig
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import upgrade_steps
-from support import projects, stored
+from support import projects
 from support.projects import PIN, REPOSITORY, commit, content
 from support.tree import CHECKOUT, load_yaml
 
@@ -48,28 +47,14 @@ def shop(run, tmp_path):
 
 @pytest.fixture
 def earlier(shop):
-    """A project from the time of a role for each account, whose team uses its own GitLab and the branch trunk."""
-    for pattern in ("slipway.lock", "scripts/due", ".github/*/*", "inventories/vault/*", "inventories/iam/*/*"):
-        for path in shop.glob(pattern):
-            path.unlink()
-    (shop / "inventories/iam/nonprod").mkdir()
-    for name, account, unused in (("nonprod", "1" * 12, "111122223333"), ("prod", "2" * 12, "444455556666")):
-        gitlab = [f"arn:aws:iam::{account}:oidc-provider/git.acme.org"]
-        gitlab += ["project_path:a/b/shop:ref_type:branch:ref:trunk"]
-        github = [f"arn:aws:iam::{unused}:oidc-provider/token.actions.githubusercontent.com"]
-        github += ["repo:<owner>/<repository>:ref:refs/heads/main"]
-        for forge, values in (("gitlab", gitlab), ("github", github)):
-            (shop / f"inventories/iam/{name}/trust-{forge}.json").write_text(json.dumps(values))
-    own = [{"name": "https://git.acme.org/slipway.git", "type": "git", "version": "main"}]
-    own += [{"name": "a.b", "version": "1"}]
-    texts = {
-        "scripts/deliver": (stored.STORED / "deliver-script-1").read_text(),
-        "requirements.txt": "ansible-core==2.19.0\nPyYAML==5\n# ours\nnetaddr==1.3\n",
-        "requirements.yml": yaml.safe_dump({"collections": own}),
-        "inventories/nonprod.yml": "cluster_provider: eks\neks_access: [{principal_arn: role/slipway-deliver}]\n",
-    }
-    for path, text in texts.items():
-        (shop / path).write_text(text)
+    """A project whose lock has no lines. The team has changed one of its outdated files."""
+    lock = [line for line in (shop / "slipway.lock").read_text().splitlines() if not line.startswith("lines ")]
+    for path in ("scripts/deliver", ".gitlab-ci.yml", "inventories/iam/dev/trust-github.json", "requirements.txt"):
+        projects.edit(shop / path, "\n", "\nbcrypt==0.1\n")
+        digest = hashlib.sha256((shop / path).read_bytes()).hexdigest()[:16]
+        lock = [f"{path} {digest}" if line.startswith(f"{path} ") else line for line in lock]
+    (shop / "slipway.lock").write_text("\n".join(lock))
+    projects.edit(shop / ".gitlab-ci.yml", "\n", "\n# ours\n")
     return shop
 
 
@@ -116,52 +101,29 @@ def test_options_name_another_repository(run, shop):
     assert "repo:acme@12/cart@34:" in (shop / "inventories/vault/prod-github.json").read_text()
 
 
-def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(run, installed, earlier):
+def test_a_lock_without_lines_renews_the_unchanged_files_and_names_the_others(run, installed, earlier, tmp_path):
     commit(earlier)
-    before = content(earlier)
-    shown = run(earlier, check=True, upgrade=True, commit=PIN)
-    assert content(earlier) == before
-    assert projects.upgrade_accepting(earlier, installed, commit=PIN) == shown
-    after = content(earlier)
-    assert {path for path in {*before, *after} if before.get(path) != after.get(path)} == {path.removesuffix(".new") for path in shown.files}
-    assert after["scripts/deliver"] == (CHECKOUT / "examples/project/scripts/deliver").read_text()
-    assert not [path for path in after if path.startswith((".github", "inventories/iam/nonprod"))]
-    for name, account in (("dev", "1" * 12), ("stage", "1" * 12), ("prod", "2" * 12)):
-        [statement] = json.loads(after[f"inventories/iam/{name}/trust-gitlab.json"])["Statement"]
-        assert statement["Principal"]["Federated"] == f"arn:aws:iam::{account}:oidc-provider/git.acme.org"
-        assert statement["Condition"]["StringEquals"] == {
-            "git.acme.org:aud": f"slipway-deliver-{name}",
-            "git.acme.org:sub": "project_path:a/b/shop:ref_type:branch:ref:trunk",
-        }
-    assert after["requirements.txt"].endswith("\n# ours\nnetaddr==1.3\n")
-    assert after["requirements.txt"].lower().count("pyyaml==") == 1
-    assert pinned(earlier).items() > {"https://git.acme.org/slipway.git": PIN, "a.b": "1"}.items()
-    for words in ("pip install", "roles on AWS", "slipway-deliver-stage to eks_access"):
-        assert any(words in step for step in shown.steps), words
+    shown = projects.upgrade_accepting(earlier, installed, commit=PIN)
+    assert [path for path in shown.files if path.endswith(".new")] == [".gitlab-ci.yml.new"]
+    assert not [step for step in shown.steps if "put back" in step], "Slipway's old lines are not the team's"
+    assert [path for path, text in content(earlier).items() if "bcrypt==0.1" in text] == []
+    assert "repo:acme@12/shop@34:" in (earlier / "inventories/iam/dev/trust-github.json").read_text()
     assert not run(earlier, upgrade=True, commit=PIN).changed
 
 
-def test_the_steps_whose_signs_the_project_shows_are_printed_once(run, installed, earlier):
+def test_without_a_lock_a_changed_file_stays_and_is_named(run, earlier):
+    (earlier / "slipway.lock").unlink()
     commit(earlier)
-    printed = "\n".join(projects.upgrade_accepting(earlier, installed, commit=PIN).steps)
-    assert "Give runs access to the namespace `kube-system`" in printed
-    assert "Replace the pipeline's role, which" in printed
-    assert "/docs/start/upgrade.md#replace-the-role-slipway-deliver" in printed
-    assert "GitOps" not in printed, "this project has no slipway_tree"
-    assert "kube-system" not in "\n".join(run(earlier, upgrade=True, commit=PIN).steps)
-
-
-@pytest.mark.parametrize("environments", ["local", "all"])
-def test_a_new_project_shows_no_sign_of_an_old_one(run, tmp_path, environments):
-    run(tmp_path / "shop", commit=PIN, environments=environments)
-    assert upgrade_steps.applying(tmp_path / "shop") == []
+    done = run(earlier, upgrade=True, commit=PIN)
+    assert {"scripts/deliver", ".gitlab-ci.yml", "inventories/iam/dev/trust-github.json"} == set(done.kept)
+    assert not set(done.kept) & set(done.files)
 
 
 @pytest.mark.parametrize("in_git", [True, False])
 def test_no_text_is_replaced_that_git_lacks(run, earlier, in_git):
     if in_git:
         commit(earlier)
-    projects.edit(earlier / "scripts/deliver", "\n", "\n# mine\n")
+        subprocess.run(["git", "rm", "--cached", "scripts/deliver"], cwd=earlier, check=True, capture_output=True)
     before = content(earlier)
     with pytest.raises(Conflict, match=r"scripts/deliver.*commit these files first"):
         run(earlier, upgrade=True)
@@ -239,24 +201,16 @@ def test_a_checkout_of_slipway_is_not_upgraded(run):
         run(CHECKOUT, check=True, upgrade=True)
 
 
-def ports(path):
-    return {value for name, value in load_yaml(path).items() if name.endswith("_port")}
-
-
-def test_the_playbooks_and_the_scenario_come_where_none_exists(run, shop):
-    new = content(shop)
+def test_deleted_playbooks_and_scenarios_stay_deleted(run, shop):
     shutil.rmtree(shop / "molecule")
     (shop / "promote.yml").unlink()
-    (shop / "site.yml").write_text("mine\n")
-    assert "promote.yml" in run(shop, upgrade=True, commit=PIN).files
-    assert content(shop) == new | {"site.yml": "mine\n"}
-    local = ports(shop / "inventories/local/group_vars/all.yml")
-    assert local | ports(shop / "molecule/default/settings.yml") == set(range(min(local), min(local) + 10))
-
-
-def test_an_own_scenario_gets_no_file(run, shop):
-    (shop / "molecule/default/prepare.yml").unlink()
     assert not run(shop, upgrade=True, commit=PIN).changed
+
+
+def test_the_scenario_has_its_ports_beside_those_of_local(shop):
+    files = ("inventories/local/group_vars/all.yml", "molecule/default/settings.yml")
+    ports = [value for file in files for name, value in load_yaml(shop / file).items() if name.endswith("_port")]
+    assert set(ports) == set(range(min(ports), min(ports) + 10))
 
 
 def test_a_project_pins_the_tested_molecule(shop):
