@@ -85,6 +85,7 @@ class Shop:
         gateway = score.GATEWAY | {"https_port": self.https_port}
         if self.login:
             provider = {"issuer_url": "https://login.example.org", "client_id": "a", "groups_claim": "groups"}
+            provider["extended"] = True
             gateway["login"] = provider | {"scopes": [], "ca": "", "image": "login@sha256:1"}
         secret = {"service": "shop", "namespace": "hello", "version": "1"}
         delivered = [secret | {"resource": f"login.{key}", "secret": key} for key in ("client", "cookie")]

@@ -86,9 +86,9 @@ class Binding:
 
 @dataclass(frozen=True)
 class Login:
-    """The company's login for guarded services. ``image``: of oauth2-proxy. ``ca``: the authority of the provider in PEM; "" for public ones.
+    """The company's login for guarded services.
 
-    ``extended``: whether the image has the additions of the role ingress (files/login). Results of earlier versions do not say so.
+    ``image``: of oauth2-proxy. ``ca``: the authority of the provider in PEM; "" for public ones.
     """
 
     image: str
@@ -98,7 +98,6 @@ class Login:
     scopes: tuple[str, ...]
     ca: str
     required_claims: Mapping[str, str] = field(default_factory=dict)
-    extended: bool = True
 
 
 @dataclass(frozen=True)
@@ -369,11 +368,12 @@ def gateway(value: Values | None) -> Gateway | None:
 
 
 def _login(value: Values | None) -> Login | None:
-    if not value:
+    """A proxy without the additions of the role ingress counts as none, since it would ignore ``required_claims``."""
+    if not value or not value.get("extended"):
         return None
     claims = {str(name): str(each).lower() if isinstance(each, bool) else str(each) for name, each in (value.get("required_claims") or {}).items()}
     provider = (value["issuer_url"], value["client_id"], value["groups_claim"], tuple(value["scopes"]), value["ca"])
-    return Login(value["image"], *provider, claims, bool(value.get("extended")))
+    return Login(value["image"], *provider, claims)
 
 
 def telemetry(value: Values | None) -> Telemetry | None:

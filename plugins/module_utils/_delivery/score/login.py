@@ -14,7 +14,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, dangers, outside
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, outside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Login
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN, LOGIN_PORT
@@ -30,20 +30,9 @@ def guard(context: Context) -> Login | None:
     if context.workload.login is None or context.gateway is None:
         return None
     if context.gateway.login is None:
-        cause = f"service {context.name} is guarded by a login, which the gateway does not have yet"
+        cause = f"service {context.name} is guarded by a login, for which the gateway has no current proxy"
         raise InvalidInput(f"{cause}; run the ingress role first (`site.yml --tags ingress`)")
     return context.gateway.login
-
-
-def warnings(context: Context) -> list[str]:
-    login = guard(context)
-    if login is None or login.extended:
-        return []
-    text = (
-        f"service {context.name}: its login proxy is not from this version of Slipway, so it ignores required_claims and lacks the rules for mail addresses "
-        "and many groups; run the ingress role (`site.yml --tags ingress`), and release again"
-    )
-    return [dangers.Dangerous(text)]
 
 
 def config_maps(context: Context) -> list[Manifest]:
@@ -61,8 +50,6 @@ def _settings(context: Context, login: Login) -> dict[str, Any]:
     """Return the options of oauth2-proxy. Its own pages are below the path of the routes, since the gateway sends nothing else here."""
     route = context.routes[0]  # validation has ensured that all have the same port and path
     path = route.path.rstrip("/")
-    # oauth2-proxy refuses people without this claim. The additions put the address back, which the images of earlier versions can't.
-    address = "email" if "/slipway/login@" in login.image and not login.extended else "sub"
     return {
         "provider": "oidc",
         "oidc_issuer_url": login.issuer_url,
@@ -72,7 +59,7 @@ def _settings(context: Context, login: Login) -> dict[str, Any]:
         "provider_ca_files": [f"{_FOLDER}/ca.crt"] if login.ca else [],
         "scope": " ".join(("openid", *login.scopes)),
         "oidc_groups_claim": login.groups_claim,
-        "oidc_email_claim": address,
+        "oidc_email_claim": "sub",  # oauth2-proxy refuses people without this claim; our additions put the address back
         "allowed_groups": list(context.workload.login or ()),
         "email_domains": ["*"],
         "code_challenge_method": "S256",

@@ -19,7 +19,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
     declaration,
     enforced,
     inputs,
-    login,
     mesh,
     migration,
     render,
@@ -121,7 +120,7 @@ def _strategy(context: Context) -> dict[str, Any] | None:
 def _warnings(request: Request, found: Sequence[Context], meshed: mesh.Mesh | None) -> list[str]:
     of_mesh = mesh.warnings((request.existing or {}).get("tree"), meshed)
     warnings: list[str] = [dangers.of_inventory(text, declaration.MESH_AT_ONCE, request.environment) for text in of_mesh]
-    warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
+    warnings += [text for context in found for text in routing.warnings(context)]
     warnings += [text for context in found for text in rollout.warnings(context)]
     return warnings + [text for context in found for text in adopted_pause.warnings(context)]
 

@@ -16,6 +16,7 @@ from support import score
 OURS = {"ingress": "gateway", "observability": "metrics"}
 PORTS = {"http": 8080, "admin": 8081, "metrics": 9090}
 LOGIN = {"image": f"localhost:5001/login@{score.DIGEST}", "issuer_url": "https://id.example.com", "client_id": "a", "groups_claim": "g", "scopes": [], "ca": ""}
+LOGIN["extended"] = True
 GATEWAYS = {
     "ours": score.GATEWAY,
     "aws": score.GATEWAY | {"provider": "aws", "pod_labels": {}, "cidrs": ["10.0.0.0/16"]},

@@ -759,6 +759,7 @@ def test_a_service_with_several_ports_is_reached_on_all_unless_one_is_chosen(tmp
 
 LOGIN = {
     "image": f"localhost:5001/slipway/login@{DIGEST}",
+    "extended": True,
     "issuer_url": "https://login.example.com:8443/realms/company",
     "client_id": "services",
     "groups_claim": "groups",
@@ -795,14 +796,14 @@ def test_requests_without_a_session_test_no_guarded_service(tmp_path: Path, test
     assert "have no session" in refused([item], gateway=GATEWAY | {"login": LOGIN}, secrets=GUARDING)
 
 
-@pytest.mark.parametrize(("extended", "address"), [(True, "sub"), (False, "email")])
-def test_the_proxy_of_an_earlier_version_keeps_its_mail_addresses_and_gets_a_warning(tmp_path: Path, extended: bool, address: str) -> None:
-    login = LOGIN | {"extended": extended, "required_claims": {"staff": True}}
-    found = render([hello(tmp_path, "login: []", resources=GUARDED)], gateway=GATEWAY | {"login": login}, secrets=GUARDING)
+def test_only_a_proxy_that_checks_the_required_claims_guards_a_service(tmp_path: Path) -> None:
+    item, login = hello(tmp_path, "login: []", resources=GUARDED), LOGIN | {"required_claims": {"staff": True}}
+    found = render([item], gateway=GATEWAY | {"login": login}, secrets=GUARDING)
     [files] = [each["data"] for each in found.definitions if "login.cfg" in each.get("data", {})]
-    assert f'oidc_email_claim = "{address}"' in files["login.cfg"]
+    assert 'oidc_email_claim = "sub"' in files["login.cfg"]
     assert files["required-claims.json"] == '{"staff": "true"}'
-    assert ["ignores required_claims" in text for text in found.warnings] == ([] if extended else [True])
+    del login["extended"]
+    assert "--tags ingress" in refused([item], gateway=GATEWAY | {"login": login}, secrets=GUARDING)
 
 
 def test_without_the_gateways_login_a_guarded_service_is_not_released(tmp_path: Path) -> None:

@@ -198,6 +198,7 @@ def test_the_mesh_admits_the_same_callers_to_the_primary(tmp_path: Path) -> None
 def test_users_of_a_guarded_service_still_pass_its_login(tmp_path: Path) -> None:
     items = [score(tmp_path, "shop", {"rollout": {"strategy": "canary"}, "login": ["team"]}, WEB, {"route": {"type": "route", "params": ROOT}})]
     login = {"image": f"localhost:5001/login@{DIGEST}", "issuer_url": "https://id.example.com", "client_id": "a", "groups_claim": "g", "scopes": [], "ca": ""}
+    login["extended"] = True
     secrets = [{"service": "shop", "resource": f"login.{name}", "secret": f"shop-login-{name}", "version": "1"} for name in ("client", "cookie")]
     before = render(items, images=images("shop"), bindings=[], secrets=secrets, gateway=GATEWAY | {"login": login}).definitions
     found = carry(before, gather(items, "hello", "example.com", tmp_path, []).services, PLACE)
