@@ -11,9 +11,6 @@ options:
     description: The file.
     type: path
     required: true
-  inventory:
-    description: Has no effect.
-    type: path
   files:
     description: The files from which names in O(services) were read.
     type: list

@@ -126,11 +126,6 @@ options:
     description: Namespace of the secret store.
     type: str
     default: slipway-secrets
-  python:
-    description: Has no effect, because the checks bring their own O(tools).
-    type: list
-    elements: str
-    default: [/usr/bin/python3.11]
   break_command:
     description: Command in the pod that makes it report that it is not ready. If empty, C(readiness) is not tried, and its verdict is UNKNOWN.
     type: list

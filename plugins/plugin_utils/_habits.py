@@ -183,7 +183,7 @@ class _Files:
         return self.decrypted(self.located(path), name) if path and isinstance(path, str) else path
 
     def located(self, path: str) -> str:
-        """Prefer the working folder, as earlier releases did. A file that is nowhere stays there, too."""
+        """Prefer the working folder. A file that is nowhere stays there, too."""
         if Path(path).is_absolute() or os.path.lexists(path):
             return path
         places = (Path(folder, path) for folder in search_folders(self._search_path))

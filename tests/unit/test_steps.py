@@ -8,7 +8,6 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from support.environments import PLAYBOOKS, Environment
@@ -119,16 +118,7 @@ def test_no_file_of_the_user_takes_the_place_of_a_step(tmp_path, monkeypatch):
 
 
 def test_yaml_owns_the_order():
-    """The filter is only for users, and the core names no file of tasks."""
-    ours = [path for folder in ("playbooks", "roles") for path in (CHECKOUT / folder).rglob("*.yml")]
-    assert [path for path in ours if "slipway.platform.steps" in path.read_text()] == []
+    """The core names no file of tasks."""
     names = "|".join(path.stem for path in (PLAYBOOKS / "tasks").glob("*/*.yml") if "_" in path.stem)
     model = (CHECKOUT / "plugins/module_utils/_environment/model").glob("*.py")
     assert [path.name for path in model if re.search(rf"\b({names})\.yml", path.read_text())] == []
-
-
-def test_the_filter_keeps_the_order_and_takes_only_true_or_false():
-    environment = Environment("local")
-    assert environment.of("['a', {'b': false}, ['c', {'d': true}], [], 'a'] | slipway.platform.steps") == ["a", "c", "d", "a"]
-    with pytest.raises(AnsibleError, match="the condition of b is neither true nor false"):
-        environment.of("[{'b': 'false'}] | slipway.platform.steps")

@@ -197,8 +197,8 @@ def _nodes(text: str, named_json: bool, limit: Limit) -> tuple[list[yaml.Node], 
     fault.hint = syntax.json_advice(text, fault.mark)
     if fault.hint == syntax.NO_COMMENTS:  # YAML would make it a part of the next value
         raise fault
-    try:
-        return _yaml_nodes(text, limit), [Refused(fault.mark, f"{fault.message}, so it is read as YAML", fault.hint)]  # as earlier releases did
+    try:  # a stored service spec may hold such a file, and must open for a rollback
+        return _yaml_nodes(text, limit), [Refused(fault.mark, f"{fault.message}, so it is read as YAML", fault.hint)]
     except Refused:
         raise fault from None
 

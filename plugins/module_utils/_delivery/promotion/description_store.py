@@ -152,7 +152,7 @@ def _trimmed(entries: Sequence[Entry]) -> list[Entry]:
 
 
 def _encode(entries: Sequence[Entry]) -> bytes:
-    # Earlier releases refuse an entry with a field that they do not know.
+    # The stored format has the aliases beside the entries.
     plain = [{name: value for name, value in asdict(each).items() if name != "alias"} for each in entries]
     aliases = {str(number): each.alias for number, each in enumerate(entries) if each.alias}
     return json.dumps({stored.FIELD: FORMAT.version, "entries": plain, **({"aliases": aliases} if aliases else {})}, sort_keys=True).encode()

@@ -93,9 +93,6 @@ def release_request(params: Mapping[str, Any], check: bool) -> releases.Request:
     return releases.Request(request, tuple(secrets), revision, author, forcing, guard.Settings.of(params.get("ask")))
 
 
-apply_task, release_task = k8s_apply, release  # older names, which programs outside the collection import
-
-
 def k8s_absent(params: dict[str, Any], check_mode: bool, progress: Progress) -> removal.Result:
     namespaces, cluster_sets = tuple(map(str, params["namespaces"])), tuple(map(str, params["cluster_sets"]))
     request = removal.Request(namespaces, params["everything"], cluster_sets, params["timeout"], check_mode)

@@ -36,7 +36,7 @@ class Finding(findings.Finding):
     def stated(self) -> dict[str, Any]:
         """The finding in the statement ``scanned``. The place is left out, since it depends on the checkout.
 
-        The statement has ``within`` in a key of its own, because earlier releases refuse a finding with an unknown key.
+        The statement has ``within`` in a key of its own.
         """
         value = {**asdict(self), "aliases": list(self.aliases)}
         left_out = ("file", "line", "within")

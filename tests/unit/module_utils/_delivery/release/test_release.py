@@ -224,7 +224,7 @@ def test_no_secret_enters_the_history(api: KubeApi, client: Client) -> None:
 
 def test_a_cluster_that_does_not_exist_yet(tmp_path: Path) -> None:
     from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import read
-    from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release_task
+    from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release as release_task
 
     options = {"kubeconfig": str(tmp_path / "none"), "name": "web", "namespace": "x"}
     files = [{"name": "pull", "key": "k", "type": "Opaque", "path": str(tmp_path / "none"), "namespace": None}]

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import diff, flatten, load
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import images, read, services
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import apply_task, read_manifests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import k8s_apply, read_manifests
 from support.kube_api import KubeApi
 
 CANARY = "canary-5f3a"
@@ -29,7 +29,7 @@ def test_secrets_come_from_files_and_never_show(api: KubeApi, tmp_path: Path) ->
     (tmp_path / "value").write_text(CANARY)
     files = [{"name": "s", "namespace": None, "type": "Opaque", "key": key, "path": str(tmp_path / "value")} for key in ("a", "b")]
     lines: list[str] = []
-    result = apply_task(options(api.kubeconfig(tmp_path), secret_files=files), False, lines.append)
+    result = k8s_apply(options(api.kubeconfig(tmp_path), secret_files=files), False, lines.append)
     encoded = base64.b64encode(CANARY.encode()).decode()
     assert api.objects["/api/v1/namespaces/x/secrets/s"]["data"] == {"a": encoded, "b": encoded}
     shown = json.dumps(result.__dict__) + "".join(lines)

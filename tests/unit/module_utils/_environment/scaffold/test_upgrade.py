@@ -114,7 +114,7 @@ def test_a_lock_without_lines_renews_the_unchanged_files_and_names_the_others(ru
 def test_without_a_lock_a_changed_file_stays_and_is_named(run, earlier):
     (earlier / "slipway.lock").unlink()
     commit(earlier)
-    done = run(earlier, upgrade=True, commit=PIN)
+    done = run(earlier, check=True, upgrade=True, commit=PIN)
     assert {"scripts/deliver", ".gitlab-ci.yml", "inventories/iam/dev/trust-github.json"} == set(done.kept)
     assert not set(done.kept) & set(done.files)
 

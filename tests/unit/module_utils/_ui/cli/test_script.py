@@ -373,13 +373,6 @@ def test_a_secret_in_an_argument_is_refused_and_not_repeated(project, words):
     assert (out, status, "hunter2" in err) == ("", 2, False)
 
 
-def test_the_script_that_earlier_projects_have_still_works(tmp_path):
-    project = Project(tmp_path)
-    (tmp_path / "slipway").write_text((CHECKOUT / "tests/fixtures/stored/slipway-script-1").read_text())
-    shown, _ = project.start("--help").communicate(timeout=60)
-    assert "restore" in str(shown)
-
-
 def test_open_knows_the_monitoring_pages_and_shows_their_password_on_request(project):
     pages = {"url": "https://observe.test/", "login": {"username": "admin", "namespace": "store", "secret": "login"}}
     result = project.folder / ".slipway/prod/results/observability_result.json"
