@@ -40,20 +40,48 @@ def of_container(container: Mapping[str, Any], variables: Collection[str], keys:
     return {name: source for name, source in found.items() if source}
 
 
-def spelled_out(workload: Found, objects: Sequence[Found], setting: Setting) -> Found:
+def spelled_out(workloads: Sequence[Found], objects: Sequence[Found], setting: Setting) -> list[Found]:
     """Let the containers with other images name each entry of a Secret that they take as a whole."""
-    secrets = {each.name: each for each in objects if each.kind == "Secret" and setting.omits(each.kind, each.name)}
+    omitted = [each for each in objects if each.kind == "Secret" and setting.omits(each.kind, each.name)]
+    secrets = {each.name: keys for each in omitted if (keys := _keys_of(each))}
+    secrets |= _listed_in_score(workloads, secrets, setting)
+    return [_spelled_out(each, secrets, setting) for each in workloads]
+
+
+def _spelled_out(workload: Found, secrets: Mapping[str, Sequence[str]], setting: Setting) -> Found:
     spelled = replace(workload, body=copy.deepcopy(workload.body))
     for container in _of_other_images(spelled, setting):
         known = [(name, prefix) for name, prefix in _whole_secrets(container) if name in secrets]
         if not known or not isinstance(container.get("env", []), list):
             continue
-        added = {prefix + key: (name, key) for name, prefix in known for key in _keys_of(secrets[name])}
+        added = {prefix + key: (name, key) for name, prefix in known for key in secrets[name]}
         written = {str(each.get("name")) for each in items(container, "env")}
         variables = [_variable(name, *entry) for name, entry in added.items() if name not in written]
         sources = [each for each in container["envFrom"] if str(below(each, "secretRef").get("name")) not in secrets]
         container.update(env=[*variables, *container.get("env", ())], envFrom=sources)
     return spelled
+
+
+def _listed_in_score(
+    workloads: Sequence[Found],
+    known: Mapping[str, Sequence[str]],
+    setting: Setting,
+) -> dict[str, list[str]]:
+    """Return the keys of a Secret that the files do not show, if it is the only one that the service's image takes.
+
+    They are the secrets of score.yaml that this image gets in no other way.
+    """
+    containers = [container for each in workloads for container in pods.containers(pods.spec(each))]
+    own = [container for container in containers if pods.is_own(container, setting)]
+    whole = {secret for container in own for secret in _whole_secrets(container)}
+    unknown = [(name, prefix) for name, prefix in whole if name not in known and name != pods.OF_SCORE]
+    if len(unknown) != 1 or not setting.omits("Secret", unknown[0][0]):
+        return {}
+    [(secret, start)] = unknown
+    explained = {str(each.get("name")) for container in own for each in items(container, "env")}
+    explained |= {prefix + key for name, prefix in whole for key in known.get(name, ())}
+    keys = [name.removeprefix(start) for name in setting.secrets if name.startswith(start) and name not in explained]
+    return {secret: keys} if keys else {}
 
 
 def missing(workload: Found, setting: Setting, supply: pods.Supply) -> Iterator[Finding]:

@@ -70,7 +70,7 @@ def select(
     findings += _of_omitted(others, wanted, traffic)
     kept, warnings = _kept_inside(kept, others, traffic)
     findings += warnings
-    kept = [secret_keys.spelled_out(each, found, setting) for each in kept]
+    kept = secret_keys.spelled_out(kept, found, setting)
     sound, faults = _with_right_shape(kept)
     findings += faults
     supply = _supply(found, kept, setting, variables)

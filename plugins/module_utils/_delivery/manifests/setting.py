@@ -74,7 +74,10 @@ class Source:
 
 @dataclass(frozen=True)
 class Setting:
-    """``sources``: by the name of the variant; "" is that of an environment that names none."""
+    """``sources``: by the name of the variant; "" is that of an environment that names none.
+
+    ``secrets``: the variables that score.yaml lists as such.
+    """
 
     service: str
     sources: Mapping[str, Source]
@@ -82,6 +85,7 @@ class Setting:
     main: str
     release: str
     omit: tuple[str, ...]
+    secrets: tuple[str, ...] = ()
 
     def omits(self, kind: str, name: str) -> bool:
         return kind in self.omit or f"{kind}/{name}" in self.omit
@@ -102,6 +106,7 @@ def read(metadata: Mapping[str, Any]) -> Setting | None:
         sources={name: _source(written, variant) for name, variant in variants.items()},
         image=written["image"],
         main=written.get("main", ""),
+        secrets=tuple(metadata["slipway"].get("secrets", ())),
         release=written.get("release", metadata["name"]),
         omit=tuple(written.get("omit", ())),
     )

@@ -148,6 +148,17 @@ def test_another_image_gets_only_the_secrets_that_it_asks_for(tmp_path: Path) ->
     assert "list ROOT under `metadata.slipway.secrets`" in refusal(lacking)
 
 
+@pytest.mark.parametrize("in_files", [[], [thing("Secret", "shared")]], ids=["absent", "generated"])
+def test_a_shared_secret_without_keys_stands_for_the_listed_secrets(tmp_path: Path, in_files: list[Any]) -> None:
+    whole = {"envFrom": [{"secretRef": {"name": "shared"}}]}
+    web = deployment(container=whole | {"env": [from_secret("STRIPE_KEY", "key")]})
+    item = service(tmp_path, [web, *in_files, *database(whole)], **WITH_SECRETS)
+    assert sources(template(render(item))["spec"]["containers"][0]) == {"DB_PASSWORD": "shop-db-password"}
+    alone = service(tmp_path, [deployment(), *in_files, *database(whole)], **WITH_SECRETS)
+    assert "shop-db-password" not in json.dumps(template(render(alone)))
+    assert "gets nothing of the Secret shared" in str(check(alone).warnings)
+
+
 def test_a_file_of_score_yaml_stands_in_for_a_mounted_secret(tmp_path: Path) -> None:
     stateful, address = database({"volumeMounts": [{"name": "login", "mountPath": "/login"}]})
     stateful["spec"]["template"]["spec"]["volumes"] = [{"name": "login", "secret": {"secretName": "db"}}]
