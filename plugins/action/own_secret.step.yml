@@ -13,7 +13,7 @@ options:
     type: str
   file:
     description:
-      - File with the value in UTF-8 or UTF-16, or C(/dev/fd/N) for an inherited descriptor.
+      - File with the value in UTF-8, or C(/dev/fd/N) for an inherited descriptor.
       - A single line loses its line end. Other blank space around the value stays, and gives a warning.
       - Required unless O(state=absent).
     type: path

@@ -114,7 +114,8 @@ options:
         domains, as in C(acme.json#shop.example.com). It is V(unknown) if it is empty, or lacks a domain's certificate.
       - Each chain gets a row, and so do each certificate in a list of roots and each revocation list. A revocation list has the label C(content=crl), and
         ends at its next update, after which servers that use it refuse all clients.
-      - Text may be UTF-8 or UTF-16. PEM is also found in JSON, YAML and C(.env) files with escaped line ends. PKCS#7 may be labelled C(PKCS7), C(CMS) or
+      - Text must be UTF-8. PEM is also found in JSON, YAML and C(.env) files with escaped line ends.
+        PKCS#7 may be labelled C(PKCS7), C(CMS) or
         C(CERTIFICATE). A DER file may hold several certificates. A kubeconfig needs no C(kind), and its relative paths start at its folder.
       - Files are on the controller, unless O(remote_src=true). Paths may have C(~) and C($VARIABLE). On the controller,
         a relative path starts at the current folder, else at the role or playbook, or their C(files).

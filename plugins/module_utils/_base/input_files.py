@@ -9,33 +9,33 @@ import shlex
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import encoding_of, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, SAVE_AS_UTF_8, NotText, decode, without_mark
 
 _BLANK = re.compile(r"[\s\u200b\ufeff]")
 
 
 def public(path: Path, option: str) -> bytes:
-    """Return the content of a file, a text as UTF-8. ``option``: the option that names it. Raises ``InvalidInput``."""
-    return utf_8(_read(path, option))
+    """Return the content of a file. ``option``: the option that names it. Raises ``InvalidInput``."""
+    return without_mark(_read(path, option), f"{option}: {path}")
 
 
 def private(path: Path, option: str) -> bytes:
     """Like ``public``, but refuse a file that other users of this machine can read."""
-    return utf_8(_private(path, option))
+    return without_mark(_private(path, option), f"{option}: {path}")
 
 
 def secret(path: Path, option: str, line: bool = False) -> str:
     """Return the text of a ``private`` file. ``line``: without its last line end.
 
-    UTF-8 keeps even a byte-order mark and a carriage return: data may be encrypted with the value as it was stored.
+    It keeps even a byte-order mark and a carriage return: data may be encrypted with the value as it was stored.
     """
     content = _private(path, option)
-    wide = not encoding_of(content).startswith("utf-8") and utf_8(content) != content
     try:
-        text = (utf_8(content) if wide else content).decode()
-    except UnicodeDecodeError:
-        raise InvalidInput(f"{option}: {path} is not UTF-8 text; encode it, for example with base64") from None
-    return re.sub(r"\r?\n\Z" if wide else r"\n\Z", "", text) if line else text
+        decode(content, str(path))
+    except NotText:
+        remedy = f"{SAVE_AS_UTF_8}, or encode it, for example with base64"
+        raise InvalidInput(f"{option}: {path} {NOT_UTF_8}; {remedy}") from None
+    return content.decode().removesuffix("\n" if line else "")
 
 
 def blank_around(name: str, value: str) -> list[str]:

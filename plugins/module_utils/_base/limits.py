@@ -8,8 +8,8 @@ Without limits, anybody who can write an input could cause a ``RecursionError`` 
 
 from __future__ import annotations
 
+import codecs
 import json
-import re
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -17,6 +17,8 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
 MIB = 1 << 20
+UTF_16_MARKS = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+NOT_UTF_8, SAVE_AS_UTF_8 = "is not UTF-8 text", "save the file with the encoding UTF-8"
 _NESTED = (dict, list)  # no union, because managed hosts read JSON with Python 3.8
 
 
@@ -196,6 +198,14 @@ class Unreadable(InvalidInput, ValueError):
     """The text exceeds its limit or has another format. Like the errors of ``json`` it is a ``ValueError``, for callers that can do without the text."""
 
 
+class NotText(Unreadable):
+    """``before``: the text up to the first byte that is no UTF-8."""
+
+    def __init__(self, where: str, before: str = "") -> None:
+        self.line, self.column = before.count("\n") + 1, len(before) - before.rfind("\n")
+        super().__init__(f"{where} {NOT_UTF_8} (line {self.line}); {SAVE_AS_UTF_8}")
+
+
 def read_file(path: Path, limit: Limit) -> bytes:
     """Read a file, but never more than the limit. Raise ``OSError`` or ``Unreadable``."""
     with path.open("rb") as handle:
@@ -204,33 +214,30 @@ def read_file(path: Path, limit: Limit) -> bytes:
     return data
 
 
-def read_text(path: Path, limit: Limit, errors: str = "strict") -> str:
-    """Read a file in UTF-8, UTF-16 or UTF-32, with or without a byte-order mark, and normalise its line ends.
-
-    Raise the errors of ``read_file`` and ``UnicodeDecodeError``, or handle other characters as ``errors`` says (``bytes.decode``).
-    """
-    data = read_file(path, limit)
-    return data.decode(encoding_of(data), errors).replace("\r\n", "\n").replace("\r", "\n")
+def read_text(path: Path, limit: Limit) -> str:
+    """Read a file in UTF-8, and normalise its line ends. Raise ``OSError`` or ``Unreadable``."""
+    return decode(read_file(path, limit), str(path)).replace("\r\n", "\n").replace("\r", "\n")
 
 
-def encoding_of(start: bytes) -> str:
-    """Return the codec of a text by its first four bytes: UTF-8, UTF-16 or UTF-32. It drops a byte-order mark."""
-    return json.detect_encoding(start)
-
-
-def utf_8(data: bytes, errors: str = "strict") -> bytes:
-    """Return a text in any encoding of ``read_text`` as plain UTF-8, with its line ends. Return other data unchanged.
-
-    Most bytes are valid UTF-16. So a text has no control or private characters, and without a byte-order mark it has
-    at least four characters, all Latin.
-    """
-    encoding = encoding_of(data)
+def decode(data: bytes, where: str) -> str:
+    """Return a text in UTF-8 without its byte-order mark. Raise ``NotText``: no encoding is ever guessed."""
     try:
-        text = data.decode(encoding, errors) if encoding != "utf-8" else "\0"
-    except UnicodeDecodeError:
-        return data
-    foreign = encoding.endswith(("-le", "-be")) and not re.fullmatch("[\0-\u024f\ufffd]{4,}", text)
-    return data if foreign or re.search("[\0-\x08\x0e-\x19\x1c-\x1f\ue000-\uf8ff]", text) else text.encode()
+        text = data.decode("utf-8-sig")
+    except UnicodeDecodeError as error:
+        raise NotText(where, error.object[: error.start].decode()) from None
+    if "\0" in text:  # UTF-16 without a mark is valid UTF-8, with a zero beside each letter
+        raise NotText(where, text.partition("\0")[0])
+    return text
+
+
+def without_mark(data: bytes, where: str) -> bytes:
+    """Drop the byte-order mark of content that may have any bytes, such as a password or the comments of PEM.
+
+    Raise ``NotText`` for the mark of UTF-16, in which nothing would be found.
+    """
+    if data.startswith(UTF_16_MARKS):
+        raise NotText(where)
+    return data.removeprefix(codecs.BOM_UTF8)
 
 
 def read_json(data: bytes | str, where: str, limit: Limit = ANSWER) -> Any:

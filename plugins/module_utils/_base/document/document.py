@@ -19,7 +19,16 @@ from typing import Any
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import invisible, json_nodes, scalars, syntax
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem, path_text
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import SCORE, Limit, Unreadable, read_text, size_text
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import (
+    NOT_UTF_8,
+    SAVE_AS_UTF_8,
+    SCORE,
+    Limit,
+    NotText,
+    Unreadable,
+    read_text,
+    size_text,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import NOT_A_VALUE, TAG, Counter, Refused
 from yaml.constructor import SafeConstructor
 
@@ -148,11 +157,10 @@ def text_in(path: Path, limit: Limit, absent: str = "") -> str | Problem:
         return read_text(path, limit)
     except FileNotFoundError:
         return Problem(file, 1, 1, "", "there is no such file", absent)
+    except NotText as error:
+        return Problem(file, error.line, error.column, "", NOT_UTF_8, SAVE_AS_UTF_8)
     except Unreadable as error:
         return Problem(file, 1, 1, "", error.message.removeprefix(f"{file} "))
-    except UnicodeDecodeError as error:
-        before = error.object[: error.start].decode(error.encoding, "replace")
-        return Problem(file, before.count("\n") + 1, len(before) - before.rfind("\n"), "", "is not UTF-8 text", "save the file with the encoding UTF-8")
     except OSError as error:
         return Problem(file, 1, 1, "", f"cannot be read: {error.strerror}")
 

@@ -7,7 +7,6 @@ Registries, token servers, proxies and storage services each have their own form
 
 from __future__ import annotations
 
-import codecs
 import html
 import re
 import zlib
@@ -83,7 +82,7 @@ def _text(response: Response) -> str:
     try:
         if body.startswith(b"\x1f\x8b") or response.header("content-encoding") == "deflate":
             body = zlib.decompressobj(zlib.MAX_WBITS | 32).decompress(body, _SEARCHED)
-        text = body.decode("utf-16" if body.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else named[1] if named else "utf-8", "replace")
+        text = body.decode(named[1] if named else "utf-8", "replace")
     except zlib.error:
         return ""
     except (LookupError, ValueError):

@@ -207,12 +207,9 @@ def oid(content: bytes) -> str:
 
 
 def text(tag: int, content: bytes) -> str:
-    """Decode a string of any type. Many contain characters that their type does not allow, in UTF-8 or Latin-1."""
-    wide = {0x1E: "utf-16-be", 0x1C: "utf-32-be"}.get(tag)
-    try:
-        return content.decode(wide or "utf-8", "backslashreplace" if wide else "strict")
-    except UnicodeDecodeError:
-        return content.decode("latin-1")
+    """Decode a string in the encoding that its type names. All older types count as Latin-1, as in OpenSSL."""
+    encoding = {0x0C: "utf-8", 0x1E: "utf-16-be", 0x1C: "utf-32-be"}.get(tag, "latin-1")
+    return content.decode(encoding, "backslashreplace")
 
 
 def _escaped(value: str) -> str:

@@ -16,7 +16,7 @@ WRITING_READER = Danger("writing_reader", "readers", "A reader of `postgres_read
 UNPROVEN_DUMP = Danger(
     "unproven_dump",
     "databases",
-    "`load` takes SQL that may be cut off, as pg_dump did not write it, or whose letters UTF-16 may have changed.",
+    "`load` takes SQL that may be cut off, as pg_dump did not write it.",
 )
 CLASS_CHANGE = Danger(
     "class_change",

@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import json
 import posixpath
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RENDERED, RENDERED_OBJECTS, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, RENDERED, RENDERED_OBJECTS, SAVE_AS_UTF_8, NotText, decode
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, files, helm, kustomization, objects, restarts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Found, Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.programs import Program
@@ -56,8 +57,19 @@ def render(tree: Tree, source: Source, release: str, namespace: str, with_tests:
     return Rendering(found, found)
 
 
+def _in_utf_8(path: str, content: bytes, is_stored: bool) -> bytes:
+    if is_stored:  # a stored service spec may hold UTF-16, and must open for a rollback
+        encoding = json.detect_encoding(content)
+        return content if encoding == "utf-8" else content.decode(encoding, "replace").encode()
+    try:
+        return decode(content, path).encode()
+    except NotText as error:
+        raise Refused(Finding(path, "", NOT_UTF_8, SAVE_AS_UTF_8, error.line)) from None
+
+
 def _plain(contents: Mapping[str, bytes], is_strict: bool) -> list[Found]:
-    texts = {path: utf_8(content).decode(errors="replace") for path, content in contents.items()}
+    recoded = {path: _in_utf_8(path, content, is_stored=not is_strict) for path, content in contents.items()}
+    texts = {path: content.decode(errors="replace") for path, content in recoded.items()}
     pieces = [(piece, path, line) for path, text in texts.items() for line, piece in objects.documents(text)]
     return _parsed(pieces, is_strict)
 
@@ -109,8 +121,9 @@ def _kustomize(tree: Tree, contents: Mapping[str, bytes], source: Source) -> lis
     checked[own] = checked[own] | {"buildMetadata": ["originAnnotations"]}
     # Kustomize gets the values that were checked: its parser might read other ones from the same text.
     rewritten = {path: _yaml.portable(value).encode() for path, value in checked.items()}
-    # Of a file in UTF-16, it reads only the first object.
-    manifests = {path: utf_8(content) for path, content in contents.items() if path.endswith(files.ENDINGS)}
+    # Of a file in UTF-16, it would read only the first object.
+    texts = [path for path in contents if path.endswith(files.ENDINGS)]
+    manifests = {path: _in_utf_8(path, contents[path], tree.is_stored) for path in texts}
     output = Program("kustomize", {**contents, **manifests, **rewritten}, own).run(["build", f"./{overlay}"])
     found = _parsed([(piece, own, 1) for _, piece in objects.documents(output)], is_strict=False)
     return [_at_its_origin(each, overlay) for each in found]

@@ -82,7 +82,7 @@ class Checkout:
         if name not in self._read:
             self._read[name] = []
             with suppress(OSError, SlipwayError):  # the finding is shown without a place
-                self._read[name] = read_text(self.folder / name, KEPT, errors="replace").split("\n")
+                self._read[name] = read_text(self.folder / name, KEPT).split("\n")
         return self._read[name]
 
 

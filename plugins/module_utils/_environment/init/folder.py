@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import text_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, SOURCE_FILES, Unreadable, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, SOURCE_FILES, Unreadable, read_file, without_mark
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
@@ -100,15 +100,18 @@ class Folder:
         return found
 
     def glance(self, name: str) -> str:
-        """Return the text of a file that only gives hints; "" if it can't be read."""
-        with suppress(OSError, Unreadable):
-            return read_text(self.path(name), APPLICATION, "replace") if self.is_file(name) else ""
-        return ""
+        """Return the text of a file that is only searched for hints; "" if it can't be read. Raise ``NotText``."""
+        try:
+            data = read_file(self.path(name), APPLICATION) if self.is_file(name) else b""
+        except (OSError, Unreadable):
+            return ""
+        return without_mark(data, name).decode(errors="replace").replace("\r\n", "\n").replace("\r", "\n")
 
     def documents(self, name: str) -> list[Any]:
         """Return the values in a YAML or JSON file that only gives hints; none if it can't be read."""
+        text = self.glance(name)
         with suppress(Unreadable):
-            return list(yaml.read_all(self.glance(name), name, APPLICATION))
+            return list(yaml.read_all(text, name, APPLICATION))
         return []
 
     @cached_property

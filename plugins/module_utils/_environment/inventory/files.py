@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document, Mark, SourcePosition, parse_all, text_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem, path_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import distance
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import INVENTORY
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import INVENTORY, SAVE_AS_UTF_8, UTF_16_MARKS
 
 COMMAND_LINE = "-e"
 _ENDINGS = ("", ".yml", ".yaml", ".json")
@@ -108,8 +108,8 @@ def unreadable(inventory: Path, files: Files) -> Iterator[Problem]:
     """Yield the cause for each file of variables that is not YAML because of a character outside ASCII. Ansible's own error does not name it."""
     for path in sorted(path for path in inventory.glob("*_vars/**/*") if _has_variables(path)):
         content, shown = path.read_bytes(), files.shown(str(path))
-        if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-            yield Problem(shown, 1, 1, "", "is UTF-16 text", "save the file with the encoding UTF-8")
+        if content.startswith(UTF_16_MARKS):
+            yield Problem(shown, 1, 1, "", "is UTF-16 text", SAVE_AS_UTF_8)
         elif (index := content.find(b"\n" + codecs.BOM_UTF8)) >= 0:
             yield Problem(shown, content.count(b"\n", 0, index) + 2, 1, "", "has a byte order mark (U+FEFF) after its start", "remove it")
         elif not content.isascii():

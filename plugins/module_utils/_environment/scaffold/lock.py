@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import File
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import MARK_LENGTH, Marks
@@ -61,7 +61,7 @@ def digest_of(text: str) -> str:
 
 def read(folder: Path) -> Lock:
     """Return a project's lock; an empty one if it has none."""
-    text = text_of(folder / PATH)
+    text = read_text(folder / PATH, KEPT) if (folder / PATH).is_file() else ""
     if _CONFLICT.search(text):
         raise InvalidInput(f"{PATH} has the markers of a merge conflict: take the side with the newer Slipway")
     rows = [line.split() for line in text.splitlines() if not line.startswith("#")]
@@ -76,7 +76,8 @@ def read(folder: Path) -> Lock:
 
 
 def text_of(path: Path) -> str:
-    return utf_8(read_file(path, KEPT)).decode(errors="replace").replace("\r\n", "\n") if path.is_file() else ""
+    """Bytes that are no UTF-8 become U+FFFD, and an upgrade leaves a file with that character alone."""
+    return read_file(path, KEPT).decode("utf-8-sig", "replace").replace("\r\n", "\n") if path.is_file() else ""
 
 
 def _marks(joined: str) -> Marks:

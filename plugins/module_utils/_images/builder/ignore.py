@@ -14,12 +14,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import invisible
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import IGNORE, read_text
 
 # In buildah(1)'s order: the first file that exists counts.
 _NAMES = (".containerignore", ".dockerignore")
-_UNKNOWN = re.compile("[\0\udc80-\udcff]")  # bytes that are no text; `>>` of PowerShell adds UTF-16, with its zeros, to any file
 _TOKEN = re.compile(r"(?P<folders>\*\*/)|(?P<all>\*\*)|(?P<some>\*)|(?P<one>\?)|(?P<set>\[\^?\]?[^\]]*\])|\\(?P<escaped>.)|(?P<plain>.)", re.DOTALL)
 
 
@@ -46,14 +44,7 @@ def find(folder: Path, containerfile: str = "") -> Path | None:
 def read(folder: Path, containerfile: str = "") -> tuple[Rule, ...]:
     """Read the rules of a folder; none if it has no such file. Raise ``OSError`` or ``InvalidInput`` if the file can't be read."""
     file = find(folder, containerfile)
-    try:
-        lines = read_text(file, IGNORE, "surrogateescape").split("\n") if file else []
-    except UnicodeDecodeError as error:  # UTF-16, to which a line in UTF-8 was added
-        lines = (error.object[: error.start].decode(error.encoding, "replace") + "\0").split("\n")
-    for number, line in enumerate(lines, 1):
-        if _UNKNOWN.search(line) and not line.lstrip().startswith("#"):
-            raise InvalidInput(f"{file}:{number}: is neither UTF-8 nor UTF-16 text, so it is unclear which files are left out; save the file as UTF-8")
-    return parse(lines)
+    return parse(read_text(file, IGNORE).split("\n")) if file else ()
 
 
 def parse(lines: Sequence[str]) -> tuple[Rule, ...]:

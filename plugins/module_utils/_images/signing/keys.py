@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Missing
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json, without_mark
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import decode64
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import ALGORITHM, PublicKey, accept, fingerprint
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -52,7 +52,7 @@ class KeyFile:
 def load(path: Path, name: str = "", password: bytes | None = None) -> KeyFile:
     """Load a signer from a key file. Its default name is the file's. Raise ``InvalidInput``, which never quotes the file."""
     try:
-        data = utf_8(path.read_bytes())
+        data = without_mark(path.read_bytes(), f"the private key {path}")
     except OSError as error:
         raise InvalidInput(f"the private key {path} cannot be read: {error.strerror}", path=str(path)) from error
     found = _COSIGN.search(data)
@@ -71,7 +71,7 @@ def password_from(file: Path | None = None, variable: str = "", environment: Map
     if file is None:
         return None
     try:
-        data = utf_8(file.read_bytes())
+        data = without_mark(file.read_bytes(), f"the password file {file}")
     except OSError as error:
         raise InvalidInput(f"the password file {file} cannot be read: {error.strerror}", path=str(file)) from error
     return data.removesuffix(b"\n").removesuffix(b"\r")

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse, text_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import POLICY, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import POLICY, without_mark
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import load
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import serialization
@@ -83,7 +83,7 @@ def _beside(name: str, policy: Path) -> list[Path]:
 
 def _read(public: Path) -> object:
     try:
-        return serialization.load_pem_public_key(utf_8(public.read_bytes()))
+        return serialization.load_pem_public_key(without_mark(public.read_bytes(), str(public)))
     except (ValueError, UnsupportedAlgorithm):
         return None
 

@@ -9,7 +9,7 @@ import hashlib
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import without_mark
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
@@ -23,7 +23,7 @@ ALGORITHM = ec.ECDSA(hashes.SHA256())
 def load(path: Path) -> PublicKey:
     """Load a public key from a PEM file (``cosign.pub``). Raise ``InvalidInput``."""
     try:
-        data = utf_8(path.read_bytes())
+        data = without_mark(path.read_bytes(), f"the public key {path}")
     except OSError as error:
         raise InvalidInput(f"the public key {path} cannot be read: {error.strerror}", path=str(path)) from error
     if b"PRIVATE KEY" in data:

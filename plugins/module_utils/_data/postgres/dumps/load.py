@@ -29,7 +29,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.ps
 
 _TOO_OLD = "\nThis psql is too old to run a dump safely. Raise postgres_image_generation in the inventory, and run `site.yml`."
 _REPORT_BYTES = 1 << 16
-_RECODED = "it is in UTF-16, as PowerShell's > writes it, which may have changed letters and line ends"
 _UNMARKED = "it lacks pg_dump's first and last comment, so nothing proves that it is complete"
 _MARK = b"PostgreSQL database dump"
 _HEAD_BYTES = 1 << 20
@@ -60,9 +59,7 @@ def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs, keep
 def check(stream: IO[bytes], database: str) -> None:
     """Raise the errors that the beginning of a dump shows."""
     form, dump = source.recognize(stream)
-    if form == source.RECODED:
-        _refuse_unproven(database, _RECODED)
-    elif form == "plain" and _MARK not in dump.read(_HEAD_BYTES):
+    if form == "plain" and _MARK not in dump.read(_HEAD_BYTES):
         _refuse_unproven(database, _UNMARKED)
 
 
@@ -80,8 +77,6 @@ def staged(
 ) -> tuple[dict[str, int], list[str]]:
     """Load a dump into the new database. Return the same as ``load``."""
     form, dump = source.recognize(stream)
-    if form == source.RECODED:
-        _refuse_unproven(stage.database, _RECODED)
     owner = owner_of(stage.database)
     settings, nullable = (found.defaults(), found.nullable) if wishes.own else ({}, ())
     functions = session.begin(owner, found.path(stage.database), settings, nullable)
@@ -90,7 +85,7 @@ def staged(
     run = partial(_run, psql.login.of(loader.username, loader.password, stage.name), programs)
     try:
         psql(stage.clear() + stage.create(plan.enable(loader, os.urandom), found))
-        report = run(adapter.adapted(Script(blocks, form == source.RECODED)))
+        report = run(adapter.adapted(Script(blocks)))
         if not adapter.proven:
             _refuse_unproven(stage.database, _UNMARKED)
         if wishes.mask:

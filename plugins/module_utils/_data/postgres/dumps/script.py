@@ -61,13 +61,10 @@ class Part:
 
 
 class Script:
-    """Iterate over the parts of a script, which comes in blocks of any size. Raise ``InvalidInput`` if it ends in one.
+    """Iterate over the parts of a script in blocks of any size. Raise ``InvalidInput`` if it ends inside a part."""
 
-    ``recoded``: we have converted it to UTF-8, so the encoding that it names is no longer true.
-    """
-
-    def __init__(self, blocks: Iterator[bytes], recoded: bool = False) -> None:
-        self._blocks, self._recoded, self._ended = blocks, recoded, False
+    def __init__(self, blocks: Iterator[bytes]) -> None:
+        self._blocks, self._ended = blocks, False
         self._raw = self._seen = b""  # the same bytes, but ``_seen`` hides the characters of ``_pairs``
         self._at, self._line, self._standard = 0, 1, True
         self._pairs: re.Pattern[bytes] | None = None
@@ -167,10 +164,9 @@ class Script:
         before = self._standard, self._pairs
         if strings or both:
             self._standard = not re.fullmatch(rb"off?|f(?:a|al|als|alse)?|no?|0", value)
-        if not strings and not self._recoded:
+        if not strings:
             self._pairs = next((pairs for names, pairs in _PAIRS.items() if names.fullmatch(value)), None)
-        untrue = self._recoded and not (strings or both)
-        yield Part("space", b"\n" * part.text.count(b"\n"), part.line) if untrue else part
+        yield part
         if before != (self._standard, self._pairs):
             self._go_on_with(self._raw[self._at :])
             if not self._ahead().startswith((b"\n", b"\r\n")):

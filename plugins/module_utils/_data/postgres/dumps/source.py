@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import codecs
 import gzip
 import io
 import zlib
@@ -13,11 +12,8 @@ from functools import partial
 from typing import IO, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import encoding_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 
-RECODED = "recoded"
-"""The format of plain SQL that was in UTF-16 or UTF-32, and is read as UTF-8."""
 _HEAD = 512
 _BLOCK = 1 << 16  # the size of a pipe; larger blocks are slower, because each gets fresh memory from the kernel
 _GZIP = b"\x1f\x8b"
@@ -43,27 +39,6 @@ class _Again(io.RawIOBase):
         return len(piece)
 
 
-class _Recoded(io.BufferedIOBase):
-    """A text in another encoding, as UTF-8."""
-
-    def __init__(self, text: _Stream, encoding: str) -> None:
-        self._text, self._encoding, self._held = text, encoding, b""
-        self._decode = codecs.getincrementaldecoder(encoding)().decode
-
-    def read(self, size: int | None = -1) -> bytes:
-        assert size is not None
-        while len(self._held) < size:
-            block = _read(self._text, size)
-            try:
-                self._held += self._decode(block, not block).encode()
-            except UnicodeError:
-                raise InvalidInput(f"the file is no dump, or its {self._encoding.upper()} is damaged") from None
-            if not block:
-                break
-        piece, self._held = self._held[:size], self._held[size:]
-        return piece
-
-
 def _read(stream: _Stream, size: int) -> bytes:
     try:
         return stream.read(size) or b""
@@ -72,7 +47,7 @@ def _read(stream: _Stream, size: int) -> bytes:
 
 
 def recognize(stream: IO[bytes]) -> tuple[str, IO[bytes]]:
-    """Return the format (plain, custom, tar or ``RECODED``) and the whole dump, unpacked if it was gzipped."""
+    """Return the format (plain, custom or tar) and the whole dump, unpacked if it was gzipped."""
     head = _read(stream, _HEAD)
     rest: _Stream = stream
     if head.startswith(_GZIP):
@@ -81,19 +56,16 @@ def recognize(stream: IO[bytes]) -> tuple[str, IO[bytes]]:
     form = next((name for start, name in _ARCHIVES.items() if head.startswith(start)), "plain")
     if program := next((name for start, name in _PACKED.items() if head.startswith(start)), ""):
         raise InvalidInput(f"the dump is packed, but not with gzip; unpack it on its way: {program} FILE | ./slipway ENVIRONMENT load")
-    if form == "plain" and not (encoding := encoding_of(head)).startswith("utf-8"):
-        form, rest = RECODED, _Recoded(_Again(head, rest), encoding)
-        head = _read(rest, _HEAD)
-        if head.startswith(tuple(_ARCHIVES)):
-            raise InvalidInput(f"the dump is an archive that was converted to UTF-16, which destroys it; {_WRITE}")
-    if not head or (form in ("plain", RECODED) and b"\0" in head):
-        raise InvalidInput(f"the file is {'no dump of PostgreSQL' if head else 'empty'}; {_WRITE}")
+    if not head:
+        raise InvalidInput(f"the file is empty; {_WRITE}")
+    if form == "plain" and b"\0" in head:
+        raise InvalidInput(f"the file is no dump of PostgreSQL, or is in UTF-16, as PowerShell's > writes it; {_WRITE}")
     return form, io.BufferedReader(_Again(head.removeprefix(b"\xef\xbb\xbf"), rest), _BLOCK)
 
 
 def blocks(form: str, dump: IO[bytes], programs: Programs, privileges: bool = False) -> Generator[bytes, None, None]:
     """Yield a dump's SQL in large blocks. pg_restore converts an archive, and connects to no server for that."""
-    if form in ("plain", RECODED):
+    if form == "plain":
         yield from iter(partial(dump.read, _BLOCK), b"")
         return
     without = ["--no-owner", "--no-tablespaces", *([] if privileges else ["--no-privileges"])]

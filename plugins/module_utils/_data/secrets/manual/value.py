@@ -13,19 +13,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.dotenv import secrets
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import SCORE, SECRET_BYTES, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import SCORE, SECRET_BYTES, NotText, decode
 
 
 def read(path: Path) -> str:
     """Return the value. A single line loses its line end, which editors and ``echo`` add; several lines, as of a key in PEM, stay as they are."""
-    most = 4 * (SECRET_BYTES.most + 1)  # in UTF-32
+    most = SECRET_BYTES.most
     data = _bytes(path, most, "file: it can't be read ({}); name a file that contains the value")
     if len(data) > most:
         raise _too_long()
     try:
-        text = utf_8(data).decode("utf-8-sig")
-    except UnicodeDecodeError:
-        text = "\0"
+        text = decode(data, str(path))
+    except NotText:
+        raise _not_text("standard input" if files.is_stream(path) else f"the value in {path}") from None
     line = text.removesuffix("\n").removesuffix("\r")
     return checked(text if "\n" in line else line)
 
@@ -36,11 +36,7 @@ def dotenv(path: Path, is_secret: Callable[[str], bool]) -> tuple[dict[str, str]
     data = _bytes(path, SCORE.size, "the file can't be read ({}); name one with lines such as NAME=value")
     if len(data) > SCORE.size:
         raise InvalidInput(f"{file} has more than {SCORE.size} bytes: import it in parts")
-    try:
-        text = utf_8(data).decode("utf-8-sig")
-    except UnicodeDecodeError:
-        raise InvalidInput(f"{file} is not UTF-8 text: save it with that encoding") from None
-    found = secrets(text, file, is_secret)
+    found = secrets(decode(data, file), file, is_secret)
     # A line without `=` may be the rest of a value that lacks its quotes.
     bare = [replace(each, message="this line sets no variable", hint='write NAME=value, or NAME="value" for several lines') for each in found.warnings]
     if found.problems or bare:
@@ -50,7 +46,7 @@ def dotenv(path: Path, is_secret: Callable[[str], bool]) -> tuple[dict[str, str]
 
 def checked(text: str) -> str:
     if "\0" in text:
-        raise InvalidInput("the value is not UTF-8 text, so no variable can have it; encode it, for example with base64")
+        raise _not_text("the value")
     if not text.strip():
         raise InvalidInput("the value is empty, so nothing was changed; to do without the secret, remove it from score.yaml")
     if len(json.dumps({"value": text})) > SECRET_BYTES.most:  # in every environment, so that none refuses what an earlier one took
@@ -65,6 +61,11 @@ def _bytes(path: Path, most: int, unreadable: str) -> bytes:
             return handle.read(most + 1)
     except OSError as error:
         raise InvalidInput(unreadable.format(error.strerror)) from None
+
+
+def _not_text(subject: str) -> InvalidInput:
+    remedy = "save it as UTF-8, or encode it, for example with base64"
+    return InvalidInput(f"{subject} is not UTF-8 text, so no variable can have it; {remedy}")
 
 
 def _too_long() -> InvalidInput:

@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import encoding_of
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import UTF_16_MARKS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.pair import Pair
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
@@ -84,7 +84,7 @@ def _identifier(key: CertificatePublicKeyTypes) -> bytes:
 
 
 def _advice(content: bytes, label: str) -> str:
-    if content.startswith(b"\xef\xbb\xbf") or not encoding_of(content).startswith("utf-8"):
+    if content.startswith((b"\xef\xbb\xbf", *UTF_16_MARKS)):
         return "save the file as UTF-8 without a byte order mark"
     lines = f"give -----BEGIN {label}----- and its END lines of their own"
     remedy = "add a missing line break, or remove indentation and byte order marks"

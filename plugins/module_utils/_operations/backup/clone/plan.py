@@ -58,10 +58,7 @@ def masks(settings: Mapping[str, Any], parts: Sequence[Part], project_dir: Path)
                 raise InvalidInput("the files of Redis can't be masked; to keep its data out, name it in slipway_clone.leave")
             if not isinstance(file, str) or not (path := project_dir / Path(file).expanduser()).is_file():
                 raise InvalidInput(f"{file!r} is no file; write the path of a script, from {project_dir}")
-            try:
-                found[name] = read_text(path, MIGRATION)
-            except UnicodeDecodeError:
-                raise InvalidInput(f"{file} is no text in UTF-8") from None
+            found[name] = read_text(path, MIGRATION)
             if not found[name].strip():
                 raise InvalidInput(f"{file} is empty, so it would mask nothing")
     return found

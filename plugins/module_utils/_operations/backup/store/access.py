@@ -12,7 +12,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CERTIFICATES, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CERTIFICATES, read_file, without_mark
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ownership, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CLAIM, VOLUME, Object
@@ -180,9 +180,10 @@ def authority(bucket: Bucket) -> str:
     """Return the certificates of ``ca_file``. Raise ``InvalidInput`` if there are none, or a private key is among them."""
     assert bucket.ca_file
     try:
-        text = read_text(bucket.ca_file, CERTIFICATES, "replace")
+        data = without_mark(read_file(bucket.ca_file, CERTIFICATES), f"{bucket.setting}.ca_file: {bucket.ca_file}")
     except OSError as error:
         raise InvalidInput(f"{bucket.setting}.ca_file: {bucket.ca_file} can't be read: {error.strerror}") from None
+    text = data.decode(errors="replace").replace("\r\n", "\n")
     if "BEGIN CERTIFICATE" not in text or "PRIVATE KEY" in text:
         raise InvalidInput(f"{bucket.setting}.ca_file: {bucket.ca_file} must have certificates in PEM, and no private key")
     return text

@@ -120,7 +120,7 @@ def _text(file: Path, where: str) -> str:
     try:
         if file.exists() and not file.is_file():
             raise InvalidInput(f"{where}: {file} is a folder or a pipe: name a file")
-        return read_text(file, BACKUP_KEYS, "replace")
+        return read_text(file, BACKUP_KEYS)
     except OSError as error:
         shown = "its value, which must be the name of a file," if _PRIVATE.search(str(file)) or _ENCODED.search(str(file)) else file
         raise InvalidInput(f"{where}: {shown} can't be read: {error.strerror}") from None

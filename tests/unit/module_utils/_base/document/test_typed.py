@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import lockfile
 
-ENCODINGS = ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32")
+ENCODINGS = ("utf-8", "utf-8-sig")
 LINE_ENDS = ("\n", "\r\n", "\r")
 HIDDEN = "\xa0\u202f\u2009\u3000\u200b\u200e\u2060\ufeff\xad"
 TEXT = "name: shop\nweb:\n  image: nginx  # stock\n  args: [serve, --fast]\n  list:\n    - one\n    - {two: 2}\nlast: 'a b'\n"
@@ -155,7 +155,7 @@ def test_an_ignore_file_means_what_people_see(tmp_path: Path) -> None:
         line, char = chance.randrange(3), chance.choice(HIDDEN)
         index = chance.choice([0, len(lines[line])] if char.isspace() else range(len(lines[line])))
         lines[line] = (lines[line][:index] + char + lines[line][index:]).replace(" ", chance.choice(" \xa0"))
-        (tmp_path / ".dockerignore").write_bytes(chance.choice(LINE_ENDS).join(lines).encode(chance.choice(["utf-8", "utf-8-sig", "utf-16"])))
+        (tmp_path / ".dockerignore").write_bytes(chance.choice(LINE_ENDS).join(lines).encode(chance.choice(ENCODINGS)))
         rules = ignore.read(tmp_path)
         assert [ignore.ignored(rules, name) for name in ("keys/a", "my notes/a.txt", "my notes/open.txt", "app.py")] == [True, True, False, False], lines
 
@@ -163,7 +163,7 @@ def test_an_ignore_file_means_what_people_see(tmp_path: Path) -> None:
 @pytest.mark.parametrize(("first", "added"), [("utf-8", "utf-16-le"), ("utf-16", "utf-8")])
 def test_an_ignore_file_with_a_line_in_another_encoding(tmp_path: Path, first: str, added: str) -> None:
     (tmp_path / ".dockerignore").write_bytes("a\n".encode(first) + ".env\n".encode(added))
-    with pytest.raises(InvalidInput, match=r"\.dockerignore:2: is neither UTF-8 nor UTF-16"):
+    with pytest.raises(InvalidInput, match=r"\.dockerignore is not UTF-8 text"):
         ignore.read(tmp_path)
 
 

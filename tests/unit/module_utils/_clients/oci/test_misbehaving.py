@@ -214,7 +214,7 @@ FORMS: list[Callable[[str], tuple[bytes, dict[str, str]]]] = [
     lambda text: (f"<?xml version='1.0'?><Error><Code>No</Code><Message>{html.escape(text)}</Message><Signature>planted</Signature></Error>".encode(), {}),
     lambda text: (f"\ufeff<Error><Message>No</Message><AuthenticationErrorDetail>{html.escape(text)}</AuthenticationErrorDetail></Error>".encode(), {}),
     lambda text: (f"\x1b[2J{text}\n{'and more ' * 5000}".encode(), {}),
-    lambda text: (text.encode("utf-16"), {}),
+    lambda text: (text.encode("utf-16"), {"Content-Type": "text/plain; charset=utf-16"}),
     lambda text: (b"", {"X-Error-Message": text}),
     lambda text: (b"", {"WWW-Authenticate": f'Bearer error="insufficient_scope",error_description="{text}"'}),
 ]

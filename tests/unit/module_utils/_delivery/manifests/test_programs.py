@@ -106,11 +106,13 @@ def test_the_value_of_an_omitted_secret_never_travels(tmp_path: Path) -> None:
     assert b"sesame" not in b"".join(checkout.listed([item], tmp_path)[0].description().files.values())
 
 
-def test_an_overlay_may_generate_a_secret_and_have_a_file_in_utf_16(tmp_path: Path) -> None:
+def test_an_overlay_may_generate_a_secret_but_have_no_file_in_utf_16(tmp_path: Path) -> None:
     overlay = {"resources": ["all.yaml"], "secretGenerator": [{"name": "db", "envs": ["ignored.env"]}]}
     put(tmp_path, {"k8s/kustomization.yaml": [overlay]})
     web = deployment(container={"envFrom": [{"secretRef": {"name": "db"}}]})
     (tmp_path / "k8s/all.yaml").write_text(yaml.safe_dump_all([web, deployment("shop-worker")]), "utf-16")
+    assert "all.yaml:1:1: is not UTF-8 text" in refusal(service(tmp_path, key={"kustomize": "k8s"}))
+    (tmp_path / "k8s/all.yaml").write_text(yaml.safe_dump_all([web, deployment("shop-worker")]), "utf-8-sig")
     assert "add Secret/db to `omit`" in refusal(service(tmp_path, key={"kustomize": "k8s"}))
     rendered = render(service(tmp_path, key={"kustomize": "k8s", "omit": ["Secret/db"], "main": "shop"}))
     assert {parts.process_of(each) for each in rendered.definitions} == {"", "worker"}

@@ -76,11 +76,14 @@ def test_a_port_of_another_service(tmp_path: Path) -> None:
     assert "`htp` is not a port" in refused(service(tmp_path, "a3", calls("greeter", "{type: service-port, params: {workload: herald, port: htp}}")), herald)
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le"])
-def test_a_file_in_the_encoding_of_an_editor(tmp_path: Path, encoding: str) -> None:
+def test_a_file_in_the_encoding_of_an_editor(tmp_path: Path) -> None:
     source = service(tmp_path, "hello")
-    source.path.write_bytes(source.path.read_text().replace("\n", "\r\n").encode(encoding))
+    text = source.path.read_text().replace("\n", "\r\n")
+    source.path.write_bytes(text.encode("utf-8-sig"))
     assert load([source])[0].name == "hello"
+    for encoding, place in (("utf-16", "1:1"), ("utf-16-le", "1:2")):
+        source.path.write_bytes(text.encode(encoding))
+        assert f"score.yaml:{place}: is not UTF-8 text" in refused(source)
 
 
 def test_two_services_of_one_name(tmp_path: Path) -> None:

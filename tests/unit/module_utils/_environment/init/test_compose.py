@@ -265,8 +265,7 @@ def test_a_program_that_looks_for_heroku_finds_it(tmp_path, file, wanted):
     assert app.score()["containers"]["web"].get("variables", {}).get("DYNO") == wanted
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_files_as_windows_saves_them(tmp_path, encoding):
+def test_files_as_windows_saves_them(tmp_path):
     files = {
         "Dockerfile": DOCKERFILE,
         "compose.yaml": SHOP,
@@ -274,6 +273,7 @@ def test_files_as_windows_saves_them(tmp_path, encoding):
         ".env": "LEVEL=a\n",
         "shop.conf": "a",
     }
-    saved = {name: text.replace("\n", "\r\n").encode(encoding) for name, text in files.items() if name != "shop.conf"}
+    texts = {name: text for name, text in files.items() if name != "shop.conf"}
+    saved = {name: text.replace("\n", "\r\n").encode("utf-8-sig") for name, text in texts.items()}
     plain, other = (Application.of(tmp_path / name, files | each).init() for name, each in (("a", {}), ("b", saved)))
     assert other.score() == plain.score()

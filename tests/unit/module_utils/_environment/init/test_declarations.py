@@ -299,9 +299,11 @@ def test_a_value_of_any_form_gives_a_result_or_a_clear_error(tmp_path, file):
 @pytest.mark.parametrize("file", FILES)
 def test_files_as_editors_save_them(tmp_path, file):
     text = FILES[file]
-    forms = [text.encode(), text.replace("\n", " \r\n").encode("utf-8-sig"), text.rstrip().encode("utf-16")]
+    forms = [text.encode(), text.replace("\n", " \r\n").encode("utf-8-sig"), text.rstrip().encode()]
     scores = [run(tmp_path / str(number), BASE | {file: form}).score() for number, form in enumerate(forms)]
     assert scores[1:] == [scores[0]] * 2
+    wide = run(tmp_path / "wide", BASE | {file: text.encode("utf-16")})
+    assert (bool(wide.status), file in wide.said, "is not UTF-8 text" in wide.said) == (True, True, True), wide.said
 
 
 @pytest.mark.parametrize(

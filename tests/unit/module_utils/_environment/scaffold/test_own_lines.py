@@ -194,7 +194,7 @@ def test_requirements_as_editors_save_them_are_upgraded_like_plain_ones_or_refus
     own = requirements.read_text() + "netaddr==1.3  # für Ada\n"
     requirements.write_text(own, encoding=encoding, newline="\r\n")
     edit(slipway / "requirements.lock", "\nbcrypt==", "\nbcrypt==9")
-    if encoding == "latin-1":
+    if encoding != "utf-8-sig":
         with pytest.raises(InvalidInput, match=r"requirements\.txt is not UTF-8"):
             run(shop, slipway, upgrade=True)
     else:

@@ -58,17 +58,16 @@ def test_the_first_file_that_is_there_counts(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", [".containerignore", ".dockerignore"])
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 @pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
-def test_every_encoding_of_an_editor(tmp_path: Path, name: str, encoding: str, end: str) -> None:
+def test_the_marks_and_line_ends_of_editors(tmp_path: Path, name: str, encoding: str, end: str) -> None:
     (tmp_path / name).write_bytes(end.join(["passwords.txt", "größe", ""]).encode(encoding))
     rules = ignore.read(tmp_path)
     assert [ignore.ignored(rules, path) for path in ("passwords.txt", "größe", "a")] == [True, True, False]
 
 
-def test_a_name_in_an_unknown_encoding_is_refused_but_not_a_comment(tmp_path: Path) -> None:
-    (tmp_path / ".dockerignore").write_bytes("# für\na\n".encode("cp1252"))
-    assert ignore.ignored(ignore.read(tmp_path), "a")
-    (tmp_path / ".dockerignore").write_bytes("a\ngröße\n".encode("cp1252"))
-    with pytest.raises(InvalidInput, match=r"\.dockerignore:2: is neither UTF-8 nor UTF-16 text"):
+@pytest.mark.parametrize("encoding", ["cp1252", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+def test_another_encoding_is_refused(tmp_path: Path, encoding: str) -> None:
+    (tmp_path / ".dockerignore").write_bytes("a\ngröße\n".encode(encoding))
+    with pytest.raises(InvalidInput, match=r"\.dockerignore is not UTF-8 text \(line \d\); save the file"):
         ignore.read(tmp_path)

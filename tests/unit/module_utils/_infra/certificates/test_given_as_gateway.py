@@ -113,7 +113,7 @@ def test_generated_chains_pass_only_if_each_signature_holds(tmp_path):
 def test_a_key_in_another_encoding_is_refused_without_its_text(tmp_path, saved):
     certificate, key = issued(HOST)
     kind, words = verdict(tmp_path, pem((certificate, key)), SAVED[saved](key_pem(key)))
-    assert (kind, "key_file" in words, "without a byte order mark" in words) == ("refused", True, True)
+    assert (kind, "key_file" in words, "save the file" in words and "UTF-8" in words) == ("refused", True, True)
     assert key_pem(key).split(b"\n")[1].decode() not in words
 
 

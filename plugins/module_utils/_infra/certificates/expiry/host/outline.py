@@ -12,7 +12,6 @@ import base64
 import re
 from typing import NamedTuple
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import public
 
@@ -41,7 +40,7 @@ class Outline(NamedTuple):
 
 def of(data: bytes) -> Outline | None:
     """Return the outline; None if this can't be a kubeconfig."""
-    data = utf_8(data, "replace")
+    data = public.unmarked(data)
     if not (_LISTS.search(data) and _ENTRY.search(data)):
         return None
     pieces, values = _split(data.decode(errors="replace"))

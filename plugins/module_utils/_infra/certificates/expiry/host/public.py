@@ -8,10 +8,11 @@ The result is PEM that ``sources/content.py`` judges like the original. A privat
 
 from __future__ import annotations
 
+import codecs
+import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pem
 
 WITHHELD = "WITHHELD "
@@ -24,6 +25,8 @@ _SIGNED_DATA = bytes.fromhex("06092a864886f70d010702")
 _RSA = bytes.fromhex("300d06092a864886f70d0101010500")
 _ELLIPTIC = bytes.fromhex("06072a8648ce3d0201")
 _FIELDS_OF_RSA = 9  # RFC 8017 A.1.2
+_ABOUT_CERTIFICATES = re.compile(rb"-----BEGIN |LS0tLS1CRUdJTi|client-certificate|certificate-authority")
+_WIDE_TEXT = "-----BEGIN ".encode("utf-16")
 _OTHER_TEXT, _BROKEN_DER = b"?", b"\x30"
 
 
@@ -38,16 +41,29 @@ def is_sealed(data: bytes) -> bool:
     return data.startswith((*_JAVA, VAULT)) or _begins_with(data, _PKCS12)
 
 
+def is_wide(data: bytes) -> bool:
+    """Return whether it is a text about certificates with zeros between its letters, as in UTF-16. It is not read."""
+    if is_sealed(data) or data[:1] == bytes([_SEQUENCE]) or _ABOUT_CERTIFICATES.search(data):
+        return False
+    return bool(_ABOUT_CERTIFICATES.search(data.replace(b"\0", b"")))
+
+
+def unmarked(data: bytes) -> bytes:
+    """Return it without the byte-order mark of UTF-8."""
+    return data[len(codecs.BOM_UTF8) :] if data.startswith(codecs.BOM_UTF8) else data
+
+
 def as_text(data: bytes) -> bytes:
-    """Return a text as UTF-8, followed by its certificates in Traefik's form; other data unchanged."""
-    data = utf_8(data, "replace")
-    return data + pem.encoded_certificates(data)
+    """Return a text, followed by its certificates in Traefik's form; other data unchanged."""
+    return unmarked(data) + pem.encoded_certificates(data)
 
 
 def of(data: bytes) -> bytes:
     """Return the public parts of a file's content."""
     if not data or is_sealed(data):
         return data
+    if is_wide(data):
+        return _WIDE_TEXT
     data = as_text(data)
     # The controller lists a file with certificates that it does not read, so it must learn that there are some.
     hint = b" " + pem.ENCODED_CERTIFICATE if pem.ENCODED_CERTIFICATE in data else b""

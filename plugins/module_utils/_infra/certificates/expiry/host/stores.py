@@ -9,7 +9,6 @@ import re
 import stat
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import public
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import paths
 
@@ -35,8 +34,8 @@ def is_other(path: Path) -> bool:
         head = _head(path)
     except OSError:
         return False
-    text, is_binary, _ = utf_8(head, "replace").partition(b"\0")
-    if public.is_sealed(head) or _DER.match(head) or b"-----BEGIN " in text:
+    text, is_binary, _ = head.partition(b"\0")
+    if public.is_sealed(head) or public.is_wide(head) or _DER.match(head) or b"-----BEGIN " in text:
         return False
     return bool(is_binary) or status.st_size > paths.LARGEST
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, SAVE_AS_UTF_8
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, pem, read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import public, stores
@@ -37,8 +38,10 @@ class Chain:
 
 @dataclass(frozen=True)
 class Content:
-    """``kind``: pem, der, pkcs7, pkcs12, jks, jceks, or "" for anything else. ``problems``: those of the whole store. ``remarks``: information
-    for each chain. ``others``: other contents, by their PEM labels. ``lists``: revocation lists. ``private``: the private keys of PEM and DER.
+    """``kind``: pem, der, pkcs7, pkcs12, jks, jceks, text (that is no UTF-8), or "" for anything else.
+
+    ``problems``: those of the whole store. ``remarks``: information for each chain. ``others``: other contents, by
+    their PEM labels. ``lists``: revocation lists. ``private``: the private keys of PEM and DER.
     """
 
     kind: str
@@ -77,6 +80,8 @@ def parse(data: bytes, passwords: Passwords = none) -> Content:
         return Content("", problems=(Problem("no_certificate", "it is empty"),))
     if data[:4] in jks.MAGIC:
         return _jks(data, passwords)
+    if public.is_wide(data):
+        return Content("text", problems=(Problem("unreadable", f"it {NOT_UTF_8}; {SAVE_AS_UTF_8}"),))
     data = public.as_text(data)
     if b"-----BEGIN " in data:
         return _pem(data, passwords)

@@ -14,7 +14,6 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import stores
@@ -192,7 +191,7 @@ def _doubt(data: bytes, found: content.Content, name: str) -> str:
     """Return why a match of a pattern has no row although it may be meant as a store; "" if it is something else."""
     if not data:
         return "it is empty"
-    if pem.ENCODED_CERTIFICATE in utf_8(data, "replace"):
+    if pem.ENCODED_CERTIFICATE in data:
         return "its certificates in base64 are not read"
     is_like_store = stores.is_named_so(name) and "key" not in name.lower()
     return "it has only a key" if found.private and is_like_store else ""

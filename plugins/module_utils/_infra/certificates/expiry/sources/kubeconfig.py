@@ -12,8 +12,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, Unreadable, utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, Unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import public
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, paths
 
@@ -51,7 +52,7 @@ class Server:
 
 def looks_like(data: bytes) -> bool:
     """Return whether kubectl accepts it as a kubeconfig, which need not contain ``kind: Config``. Invalid YAML is recognized by its beginning."""
-    data = utf_8(data, "replace")
+    data = public.unmarked(data)
     begins = bool(_BEGINNING.match(data))
     if not (b"clusters" in data or b"users" in data) or not (begins or _LISTS.search(data)):
         return False
@@ -144,7 +145,7 @@ def _data(reference: Reference, folder: Path, read: Read) -> bytes:
 
 def _loaded(data: bytes) -> Mapping[str, Any]:
     try:
-        loaded = _yaml.read_one(utf_8(data, "replace"), "it", KUBECONFIG)
+        loaded = _yaml.read_one(public.unmarked(data), "it", KUBECONFIG)
     except Unreadable:
         raise ValueError("it begins like a kubeconfig, but is not valid YAML") from None
     return loaded if isinstance(loaded, Mapping) else {}

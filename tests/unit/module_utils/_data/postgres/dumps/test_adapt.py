@@ -46,7 +46,7 @@ class AsItIs(Order):
 
 def adapted(dump: bytes) -> bytes:
     form, whole = source.recognize(io.BytesIO(dump))
-    script = Script(source.blocks(form, whole, Programs(())), form == source.RECODED)
+    script = Script(source.blocks(form, whole, Programs(())))
     return b"".join(Adapter(["citext"], {"citext": "public"}, AsItIs(b"")).adapted(script)).removesuffix(b"\n")
 
 
@@ -66,8 +66,6 @@ def test_foreign_statements_go_and_data_and_line_numbers_stay() -> None:
     for _ in range(30):
         dump, wanted = generated(dice)
         assert adapted(dump) == adapted(gzip.compress(dump)) == adapted(b"\xef\xbb\xbf" + dump) == wanted
-        wide = dump.decode().encode(dice.choice(["utf-16", "utf-16-le", "utf-16-be", "utf-32"]))
-        assert adapted(wide) == adapted(gzip.compress(wide)) == wanted
 
 
 def test_the_size_of_the_blocks_changes_nothing() -> None:
@@ -127,8 +125,8 @@ def test_a_dump_is_refused_wherever_it_is_cut() -> None:
         (START + b"/* /* */\n" + END, "comment in line 5 has no end"),
         (START + b"GRANT a TO b \\g\nINSERT INTO t VALUES (1);\n" + END, r"line 5 .* command \\g"),
         (START + b"\\connect shop \\i other.sql\n" + END, r"line 5 .* command \\i"),
-        ("PGDMP\1\17".encode("utf-16"), "converted to UTF-16"),
-        ("CREATE TABLE t ();".encode("utf-16")[:-1], "UTF-16 is damaged"),
+        ("PGDMP\1\17".encode("utf-16"), "is in UTF-16"),
+        ("CREATE TABLE t ();".encode("utf-16-le"), "is in UTF-16.*pg_dump --format"),
         (b"SQLite format 3\0", "no dump of PostgreSQL"),
         (b"\x28\xb5\x2f\xfd", "zstdcat"),
     ],

@@ -17,7 +17,7 @@ WORDS += ["(", ")", "\n\\.\n", "\n\\c x\n", ":USER", " END;", "表", "a"]
 GAPS = [" ", "\n", "\r\n", " /* ' /* ; */ $$ */ ", " -- '; /*\n"]
 FOREIGN = ["DROP DATABASE x;", "GRANT ALL ON t TO x;", "ALTER TABLE t OWNER TO x;"]
 FOREIGN += ["SET ROLE x;", "CREATE ROLE x PASSWORD ';';"]
-ENCODINGS = [(1, "UTF8", "utf-8"), (2, "SJIS", "cp932"), (3, "GBK", "gbk"), (4, "SJIS", "utf-16")]
+ENCODINGS = [(1, "UTF8", "utf-8"), (2, "SJIS", "cp932"), (3, "GBK", "gbk")]
 ROWS = "SELECT n, encode(convert_to(v, 'UTF8'), 'hex') FROM t ORDER BY n;\n"
 
 

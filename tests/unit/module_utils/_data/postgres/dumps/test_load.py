@@ -79,13 +79,13 @@ def test_an_own_dump_returns_while_the_service_is_connected(shop: Shop, tmp_path
         assert shop.service("TABLE before;\n") == "whole|[7]\n"
 
 
-def test_sql_that_may_be_cut_or_recoded_needs_a_waiver(shop: Shop) -> None:
+def test_sql_that_may_be_cut_needs_a_waiver(shop: Shop) -> None:
     sql = "CREATE TABLE after AS SELECT 'Grüße' AS data;\n"
     marked = f"--\n-- PostgreSQL database dump\n--\n{sql}--\n-- PostgreSQL database dump complete\n--\n"
     check(io.BytesIO(marked.encode()), "shop")
-    for content in (sql.encode(), marked.encode("utf-16")):
+    for content, words in ((sql.encode(), r"unproven_dump: \[shop"), (marked.encode("utf-16"), "is in UTF-16")):
         for step in (partial(check, io.BytesIO(content), "shop"), partial(shop.load, content)):
-            with pytest.raises(SlipwayError, match=r"unproven_dump: \[shop"):
+            with pytest.raises(SlipwayError, match=words):
                 step()
     assert shop.service("TABLE before;\n") == "whole\n"
     assert shop.load(sql.encode(), by_hand=True) == []

@@ -8,7 +8,7 @@ import random
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import files, limits
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import task, value
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import ensure
@@ -25,34 +25,36 @@ def written(path: Path, content: bytes) -> Path:
     return path
 
 
-@pytest.mark.parametrize("encoding", WIDE)
-def test_a_secret_is_the_same_in_each_encoding(tmp_path: Path, encoding: str) -> None:
+@pytest.mark.parametrize("encoding", [*WIDE, "cp1252"])
+def test_a_secret_in_another_encoding_is_refused_with_file_cause_and_remedy(tmp_path: Path, encoding: str) -> None:
     dice = random.Random(encoding)
+    readers = (value.read, lambda file: FromFile(file).value(None), lambda file: value.dotenv(file, bool))
     for _ in range(20):
-        secret = "".join(dice.choices("aZ0$é/" + ("" if encoding.endswith("e") else "密🔑"), k=dice.randint(4, 40)))
-        file = written(tmp_path / "value", f"{secret}\r\n".encode(encoding))
-        assert value.read(file) == FromFile(file).value(None) == secret
-        assert value.dotenv(written(file, f"A='{secret}'\r\n".encode(encoding)), bool)[0] == {"A": secret}
+        secret = "é" + "".join(dice.choices("aZ0$/", k=dice.randint(8, 40)))
+        file = written(tmp_path / "value", f"A='{secret}'\r\n".encode(encoding))
+        for read in readers:
+            with pytest.raises(InvalidInput, match=rf"{file} is not UTF-8 text.*; save .* UTF-8") as caught:
+                read(file)
+            assert secret[1:] not in caught.value.message
 
 
-@pytest.mark.parametrize("encoding", [*WIDE, "utf-8-sig"])
-def test_keys_and_their_password_are_read_in_each_encoding(tmp_path: Path, encoding: str) -> None:
+def test_keys_and_their_password_may_have_a_byte_order_mark_but_not_utf_16(tmp_path: Path) -> None:
     private, shown, password = tmp_path / "a.key", tmp_path / "a.pub", written(tmp_path / "password", b"open sesame\n")
     pairs.ensure_pair(private, shown, b"open sesame")
     for file in (private, shown, password):
-        files.write(file, file.read_text().replace("\n", "\r\n").encode(encoding))
+        files.write(file, file.read_text().replace("\n", "\r\n").encode("utf-8-sig"))
     assert keys.load(private, password=keys.password_from(password)).public_key == public.load(shown)
+    for file, read in ((private, keys.load), (shown, public.load), (password, keys.password_from)):
+        files.write(file, file.read_text("utf-8-sig").encode("utf-16"))
+        with pytest.raises(InvalidInput, match=f"{file} is not UTF-8 text"):
+            read(file)
 
 
-def test_binary_data_is_taken_for_no_text(tmp_path: Path) -> None:
-    dice = random.Random(1)
-    for start in [b"", b"\0", b"a\0", b"\0\0", b"\xff\xfe"] * 200:
-        data = start + dice.randbytes((256 if start == b"\xff\xfe" else 32) - len(start))
-        assert limits.utf_8(data) == data
+def test_a_secret_of_the_inventory_keeps_each_byte_of_its_text(tmp_path: Path) -> None:
     with pytest.raises(InvalidInput, match="base64"):
         FromFile(written(tmp_path / "value", b"\x80\xff")).value(None)
-    for data in (b"\xef\xbb\xbfkey\r", b"a\0"):
-        assert FromFile(written(tmp_path / "value", data)).value(None).encode() == data
+    data = b"\xef\xbb\xbfkey\r"
+    assert FromFile(written(tmp_path / "value", data)).value(None).encode() == data
 
 
 @pytest.mark.parametrize(

@@ -81,7 +81,6 @@ def test_a_list_of_roots_is_a_row_for_each(tmp_path: Path) -> None:
         ("parameters.pem", b"-----BEGIN DH PARAMETERS-----\nAAAA\n-----END DH PARAMETERS-----\n" + LEAF.pem),
         ("old label.pem", LEAF.pem.replace(b"CERTIFICATE", b"X509 CERTIFICATE")),
         ("byte order mark.pem", b"\xef\xbb\xbf" + LEAF.pem),
-        ("of a windows shell.pem", LEAF.pem.decode().encode("utf-16")),
         ("one long line.pem", b"-----BEGIN CERTIFICATE-----" + base64.b64encode(LEAF.der) + b"-----END CERTIFICATE-----"),
         ("binary.der", LEAF.der),
         ("binary with a wrong name.pem", LEAF.der),
@@ -112,14 +111,23 @@ def test_pkcs7(tmp_path: Path, openssl: Run, form: str) -> None:
 
 
 @pytest.mark.parametrize("label", ["CERTIFICATE", "CMS", "PKCS #7 SIGNED DATA"])
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le"])
-def test_pkcs7_as_windows_and_others_call_it(tmp_path: Path, openssl: Run, label: str, encoding: str) -> None:
+def test_pkcs7_as_windows_and_others_call_it(tmp_path: Path, openssl: Run, label: str) -> None:
     written(tmp_path, LEAF.pem + INTERMEDIATE.pem)
     openssl("crl2pkcs7", "-nocrl", "-certfile", "a.pem", "-out", "a.p7b")
     text = (tmp_path / "a.p7b").read_text().replace("PKCS7", label).replace("\n", "\r\n")
-    written(tmp_path, text.encode(encoding), "certnew.p7b")
+    written(tmp_path, text.encode("utf-8-sig"), "certnew.p7b")
     for path in ("certnew.p7b", "*.p7b"):
         assert look(tmp_path / path)[-1].chain == (LEAF.facts, INTERMEDIATE.facts)
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("text", [LEAF.pem.decode(), "users: [{user: {client-certificate: a}}]"], ids=["pem", "config"])
+def test_a_file_that_is_no_utf_8_has_a_row_whatever_its_name(tmp_path: Path, text: str, encoding: str) -> None:
+    written(tmp_path, text.encode(encoding), "any")
+    for path in ("any", "*"):
+        [problem] = (problem for row in look(tmp_path / path) for problem in row.problems)
+        assert problem.code == "unreadable"
+        assert "is not UTF-8 text; save the file" in repr(problem)
 
 
 def open_ended(tag: int, *contents: bytes) -> bytes:

@@ -273,7 +273,6 @@ def test_the_references_of_one_context() -> None:
 
 AS_KUBECTL_TAKES_IT = {
     "without its kind": lambda text: text.replace("kind: Config\n", "").replace("apiVersion: v1\n", "").encode(),
-    "of a Windows shell": lambda text: text.replace("\n", "\r\n").encode("utf-16"),
     "with a mark of its byte order": lambda text: text.encode("utf-8-sig"),
     "behind a comment": lambda text: f"# mine\n---\n{text}".encode(),
 }

@@ -183,7 +183,7 @@ def test_a_pattern_passes_over_all_that_is_no_store(tmp_path, look, monkeypatch)
     monkeypatch.chdir(tmp_path)  # the path of a socket must be short
     with socket.socket(socket.AF_UNIX) as listener:
         listener.bind("mysql.sock")
-    stores = [("der", "ok"), ("huge", "unknown"), ("huge.pem", "unknown"), ("padded", "ok"), ("wide", "ok")]
+    stores = [("der", "ok"), ("huge", "unknown"), ("huge.pem", "unknown"), ("padded", "ok"), ("wide", "unknown")]
     assert look({"path": "*"}) == (stores, [])
     assert look({"path": "*"}, {"path": "pipe"}) == (sorted([*stores, ("pipe", "unknown")]), [])
 

@@ -105,9 +105,11 @@ def test_a_private_key_opens_the_store_as_editors_save_it(site: Site) -> None:
     site.ensure()
     password, text = site.opened().password, key.read_text()
     site.lose_cluster()
-    for encoding in ("utf-8-sig", "utf-16"):
-        key.write_text(text, encoding, newline="\r\n")
-        assert site.opened(key=str(key)).password == password
+    key.write_text(text, "utf-8-sig", newline="\r\n")
+    assert site.opened(key=str(key)).password == password
+    key.write_text(text, "utf-16")
+    with pytest.raises(InvalidInput, match="is not UTF-8 text"):
+        site.opened(key=str(key))
 
 
 @pytest.mark.parametrize(
@@ -269,7 +271,7 @@ def test_an_earlier_key_that_is_put_back_opens_the_store_again(site: Site) -> No
     assert site.opened(key=str(copy)).password == password
 
 
-@pytest.mark.parametrize("encoding", ["ascii", "utf-16"])
+@pytest.mark.parametrize("encoding", ["ascii", "utf-8-sig"])
 def test_a_rebuild_with_a_copy_of_the_generated_key_keeps_that_key(site: Site, encoding: str) -> None:
     site.ensure()
     password, key, copy = site.opened().password, Path(f"{root(site)}.key"), site.project / "copy"
