@@ -55,6 +55,7 @@ notes:
   - C(legacy_protocol) stands for TLS 1.0 and 1.1, only CCM or Camellia ciphers, small Diffie-Hellman groups, or no secure renegotiation. The certificates are
     still judged.
   - C(other_keys_unknown) means that a server did not answer the questions about other types of keys.
+    With O(from_host=true), it may also mean that the host needs cryptography to read an answer in TLS 1.3.
   - C(default_certificate) means that a server sent another host's certificate for a type of key that it lacks, as Kubernetes' API server does. That chain
     gets no row, unless it names the host, or shares a name, the issuer or the type of key with the certificate that current clients get.
   - C(unsupported) includes a signature of an unknown kind. Names and dates are read even from certificates that strict libraries reject. Old roots may lack
@@ -120,7 +121,8 @@ options:
       - Files are on the controller, unless O(remote_src=true). Paths may have C(~) and C($VARIABLE). On the controller,
         a relative path starts at the current folder, else at the role or playbook, or their C(files).
       - Files that ansible-vault has encrypted are opened with the run's vault passwords, and are V(unknown) without.
-      - PKCS#12 may be encrypted with AES, triple DES, RC2 or RC4. Unencrypted certificates need no password.
+      - PKCS#12 may be encrypted with AES, triple DES, RC2 or RC4. Only its first key is compared.
+        It is V(unknown) without its password, or if cryptography refuses one of its certificates.
       - Files that a kubelet has stopped using are skipped, unless you name them without a pattern. These are replaced certificates with a date in their
         names, and C(kubelet.crt) or C(kubelet-server-current.pem), whichever its configuration rules out.
     type: list

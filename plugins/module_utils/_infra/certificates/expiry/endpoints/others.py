@@ -41,7 +41,7 @@ class Search:
         """Ask for all chains but ``known``, which a handshake of ``protocol`` has shown. That handshake chose the newest protocol of the server."""
         try:
             if protocol in (TLS_1_3, ""):
-                yield from self._all(TLS_1_3, _without(KEY_TYPES[TLS_1_3], [known]), known)
+                yield from self._all_of_tls_1_3(known)
             if protocol == TLS_1_3:  # it has shown the rarer types, but a proxy may lead older clients to other certificates
                 yield from self._all(TLS_1_2, (hello.ECDSA, hello.RSA, hello.DSA), known)
                 return
@@ -50,6 +50,14 @@ class Search:
                 yield from self._all(TLS_1_2, curves, known)
         except Stop as stop:
             self.problem = Problem("other_keys_unknown", f"it may have certificates for other types of keys: {stop.problem.text}")
+
+    def _all_of_tls_1_3(self, known: tuple[bytes, ...]) -> Steps[None]:
+        """TLS 1.3 encrypts the certificates. A refusal is not encrypted, so most servers need no cipher."""
+        try:
+            yield from self._all(TLS_1_3, _without(KEY_TYPES[TLS_1_3], [known]), known)
+        except ImportError:
+            cause = "it may have certificates for other types of keys in TLS 1.3, which the probing host can't read"
+            self.problem = Problem("other_keys_unknown", f"{cause}; install the Python package cryptography there")
 
     def _all(self, protocol: str, types: tuple[KeyType, ...], known: tuple[bytes, ...]) -> Steps[None]:
         while types:

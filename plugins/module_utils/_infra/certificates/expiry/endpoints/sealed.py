@@ -3,8 +3,8 @@
 """Decrypt the handshake of a TLS 1.3 server, which contains its certificates (RFC 8446 §5.2, §7.1).
 
 The certificates are public, and the probe sends nothing with these keys, so they protect nothing. The client's private
-key is therefore 1: its share is the group's generator, and the shared secret is the server's share. That needs no
-library, which a managed host may lack.
+key is therefore 1: its share is the group's generator, and the shared secret is the server's share. Only the
+ciphers need cryptography, which a managed host may lack.
 """
 
 from __future__ import annotations
@@ -14,9 +14,8 @@ import hmac
 from collections.abc import Callable
 from itertools import count
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import ciphers
-
 X25519, _X448 = 29, 30
+_TAG, _SHORT_TAG = 16, 8  # bytes
 # The generator of each group (RFC 7748 §4, SEC 2 §2).
 GROUPS = {
     X25519: (9).to_bytes(32, "little"),
@@ -39,21 +38,27 @@ GROUPS = {
     ),
     _X448: (5).to_bytes(56, "little"),
 }
-# The digest, the size of the key and the cipher of each suite (§B.4).
+# The digest, the size of the key, the cipher and the size of its tag for each suite (§B.4).
 SUITES = {
-    0x1301: ("sha256", 16, ciphers.GCM),
-    0x1302: ("sha384", 32, ciphers.GCM),
-    0x1303: ("sha256", 32, ciphers.CHACHA20),
-    0x1304: ("sha256", 16, ciphers.CCM),
-    0x1305: ("sha256", 16, ciphers.CCM_8),
+    0x1301: ("sha256", 16, "AESGCM", _TAG),
+    0x1302: ("sha384", 32, "AESGCM", _TAG),
+    0x1303: ("sha256", 32, "ChaCha20Poly1305", _TAG),
+    0x1304: ("sha256", 16, "AESCCM", _TAG),
+    0x1305: ("sha256", 16, "AESCCM", _SHORT_TAG),
 }
 
 
 def opener(suite: int, group: int, theirs: bytes, hellos: bytes) -> Callable[[bytes], bytes]:
-    """Return a function that decrypts the server's records in turn. ``theirs``: its key share. ``hellos``: both hellos. Both raise ``ValueError``."""
+    """Return a function that decrypts the server's records in turn. Both raise ``ValueError``.
+
+    ``theirs``: its key share. ``hellos``: both hellos. Raise ``ImportError`` without cryptography.
+    """
+    from cryptography.exceptions import InvalidTag
+    from cryptography.hazmat.primitives.ciphers import aead
+
     if suite not in SUITES or group not in GROUPS:
         raise ValueError("the server chose a cipher or group that was not offered")
-    digest, size, cipher = SUITES[suite]
+    digest, size, name, tag = SUITES[suite]
     empty = hashlib.new(digest).digest()
 
     def expand(secret: bytes, label: bytes, context: bytes, length: int) -> bytes:
@@ -64,10 +69,14 @@ def opener(suite: int, group: int, theirs: bytes, hellos: bytes) -> Callable[[by
     traffic = expand(handshake, b"s hs traffic", hashlib.new(digest, hellos).digest(), len(empty))
     key, numbers = expand(traffic, b"key", b"", size), count()
     initial = int.from_bytes(expand(traffic, b"iv", b"", 12), "big")
+    cipher = getattr(aead, name)(key) if tag == _TAG else aead.AESCCM(key, tag_length=tag)
 
     def decrypt(content: bytes) -> bytes:
         nonce = (initial ^ next(numbers)).to_bytes(12, "big")
-        return ciphers.decrypted(cipher, key, nonce, content)
+        try:
+            return bytes(cipher.decrypt(nonce, content, b"\x17\x03\x03" + len(content).to_bytes(2, "big")))
+        except InvalidTag:
+            raise ValueError("a record can't be decrypted") from None
 
     return decrypt
 

@@ -356,17 +356,26 @@ def _pkcs12(data: bytes, passwords: Passwords) -> Content:
     except InvalidInput as error:
         return Content("pkcs12", problems=(Problem("unreadable", error.message),))
     problems = list(store.problems)
-    leaves = _readable(((each.name, each.certificate) for each in store.leaves), problems)
-    others = _readable(((each.name, each.certificate) for each in store.others), problems)
-    chained = [(alias, _with_issuers(leaf, [certificate for _, certificate in others])) for alias, leaf in leaves]
-    placed = {certificate.fingerprint for _, chain in chained for certificate in chain}
-    chained += [(alias, (certificate,)) for alias, certificate in others if certificate.fingerprint not in placed]
-    private = {each.certificate: keys.key(each.key, (*_given(passwords), b"", None)) for each in store.leaves[:_MOST_KEYS]}
+    entries = _readable(store.certificates, problems)
+    chained = _chains_of_store(entries, store.key)
+    assigned = keys.assigned([store.key], [chain for _, chain in chained]) if store.key else {}
     made, number = [], 1
-    for alias, chain in chained:
-        made.append(Chain(chain, number, alias, private.get(chain[0].der)))
+    for place, (alias, chain) in enumerate(chained):
+        made.append(Chain(chain, number, alias, assigned.get(place)))
         number += len(chain)
     return Content("pkcs12", tuple(made), tuple(problems), store.remarks, ("PKCS12",))
+
+
+def _chains_of_store(
+    entries: Sequence[tuple[str, Certificate]],
+    key: keys.Key | None,
+) -> list[tuple[str, tuple[Certificate, ...]]]:
+    """Give each server's certificate its issuers. A store without a key is a list of trusted certificates."""
+    leaves = [(alias, each) for alias, each in entries if key and (key.fits(each) or not is_authority(each))]
+    others = [entry for entry in entries if entry not in leaves]
+    chained = [(alias, _with_issuers(leaf, [each for _, each in others])) for alias, leaf in leaves]
+    placed = {each.fingerprint for _, chain in chained for each in chain}
+    return [*chained, *((alias, (each,)) for alias, each in others if each.fingerprint not in placed)]
 
 
 def _with_issuers(leaf: Certificate, others: Sequence[Certificate]) -> tuple[Certificate, ...]:

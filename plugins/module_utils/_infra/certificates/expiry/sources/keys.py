@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import PurePath
 
@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Problem
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import pbe
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import rounds
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.types import PublicKeyTypes
 from cryptography.hazmat.primitives.serialization import load_der_private_key, load_der_public_key
@@ -32,18 +32,17 @@ class Key:
         return self.public is not None and certificate.key != "unknown" and self.public == read.public_key(certificate.der)
 
 
-def key(data: bytes, passwords: Iterable[bytes | None] = ()) -> Key:
+def key(data: bytes, passwords: Iterable[bytes] = ()) -> Key:
     """Read a key from DER: PKCS#8, which may be encrypted (RFC 5958), or the older form of its type."""
     try:
-        first, *others = der.inside(data, der.element(data, 0))
+        first, _, *_ = der.inside(data, der.element(data, 0))
         if first.tag != der.SEQUENCE:
-            return _plain(data)
-        way = pbe.decryption(data, first)
-        return next(_decrypted(way, data[others[0].start : others[0].end], passwords), Key())
-    except pbe.Unsupported:
-        return Key()
-    except (ValueError, IndexError):
+            return _loaded(data, None)
+        affordable = passwords if rounds.demanded(data) <= KEY_ROUNDS.most else ()
+    except ValueError:
         return Key(damaged=True)
+    opened = (_loaded(data, password) for password in affordable)
+    return next((each for each in opened if each.public is not None), Key())
 
 
 def withheld(public: bytes | None) -> Key:
@@ -55,23 +54,13 @@ def withheld(public: bytes | None) -> Key:
         return Key()
 
 
-def _plain(data: bytes) -> Key:
+def _loaded(data: bytes, password: bytes | None) -> Key:
     try:
         # The validation of an RSA key takes up to a second, and only protects programs that use the key.
         with read.any_key_type():
-            return Key(load_der_private_key(data, None, unsafe_skip_rsa_key_validation=True).public_key())
+            return Key(load_der_private_key(data, password, unsafe_skip_rsa_key_validation=True).public_key())
     except (ValueError, TypeError, UnsupportedAlgorithm):
         return Key()
-
-
-def _decrypted(way: pbe.Way, content: bytes, passwords: Iterable[bytes | None]) -> Iterator[Key]:
-    for password in passwords if way.rounds <= KEY_ROUNDS.most else ():
-        try:
-            found = _plain(way.apply(password, content))
-        except ValueError:
-            continue
-        if found.public is not None:
-            yield found
 
 
 def compared(found: Key, leaf: Certificate, where: str) -> tuple[str, tuple[Problem, ...]]:

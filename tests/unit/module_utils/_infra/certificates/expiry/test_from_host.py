@@ -7,25 +7,21 @@ from __future__ import annotations
 import json
 import random
 import ssl
+import sys
 from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import ciphers, contexts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import contexts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import probing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
-from cryptography.hazmat.primitives.asymmetric import ed25519
-from cryptography.hazmat.primitives.ciphers import aead
+from cryptography.hazmat.primitives.asymmetric import ed25519, rsa
 from support import expiry, pki, sshd, tls_zoo
 from support.pki import DAY, NOW
 from support.tls_zoo import NAME, STARTTLS, Zoo
 
 WEB1 = Place(host="web1", target="web1", is_remote=True, visit=lambda arguments: probing.answer(arguments["probes"]))
-
-
-def without_cryptography(*_):
-    raise ImportError
 
 
 @pytest.mark.parametrize("seed", range(12))
@@ -42,7 +38,6 @@ def test_a_host_finds_the_same_chains(tmp_path, monkeypatch, seed):
         served = {"host": "127.0.0.1", "port": zoo.ports["it"], "server_name": NAME, "starttls": plain}
         options = {"endpoints": [served, f"127.0.0.1:{closed}"], "ca_file": str(zoo.folder / "root.pem")}
         here = expiry.look(**options).certificates
-        monkeypatch.setattr(ciphers, "with_library", without_cryptography)
         monkeypatch.setattr(contexts, "TELLS_CHAINS", seed % 2 == 0)
         there = expiry.look(WEB1, from_host=True, **options).certificates
     labelled = [row | {"labels": row["labels"] | {"inventory_hostname": "web1"}} for row in here]
@@ -51,20 +46,29 @@ def test_a_host_finds_the_same_chains(tmp_path, monkeypatch, seed):
 
 
 @pytest.mark.parametrize(
-    ("cipher", "size", "sealer"),
-    [
-        (ciphers.GCM, 16, aead.AESGCM),
-        (ciphers.GCM, 32, aead.AESGCM),
-        (ciphers.CCM, 16, aead.AESCCM),
-        (ciphers.CCM_8, 16, lambda key: aead.AESCCM(key, 8)),
-        (ciphers.CHACHA20, 32, aead.ChaCha20Poly1305),
-    ],
+    ("served", "oldest", "rows", "warns"),
+    [(1, ssl.TLSVersion.TLSv1_3, 1, False), (2, ssl.TLSVersion.TLSv1_3, 1, True), (2, ssl.TLSVersion.TLSv1_2, 2, True)],
 )
-def test_python_alone_decrypts_what_the_library_encrypts(cipher, size, sealer):
-    chance = random.Random(size)
-    for length in (1, 16, 65, 4200):
-        key, nonce, text = map(chance.randbytes, (size, 12, length))
-        assert ciphers.without_library(cipher, key, nonce, sealer(key).encrypt(nonce, text, b"")) == text
+def test_a_host_without_cryptography_says_what_it_could_not_read(tmp_path, monkeypatch, served, oldest, rows, warns):
+    zoo = Zoo(tmp_path)
+    keys = [pki.new_key(), rsa.generate_private_key(65537, 2048)][:served]
+    files = [zoo.file(zoo.leaf(key=key), zoo.intermediate) for key in keys]
+    context = tls_zoo.context(files[0], minimum_version=oldest)
+    context.load_cert_chain(files[-1])
+    zoo.add("it", tls_zoo.tls(context))
+
+    def visit(arguments):
+        with monkeypatch.context() as host:
+            host.setitem(sys.modules, "cryptography.hazmat.primitives.ciphers", None)
+            return probing.answer(arguments["probes"])
+
+    with zoo.open():
+        endpoint = {"host": "127.0.0.1", "port": zoo.ports["it"], "server_name": NAME}
+        options = {"endpoints": [endpoint], "ca_file": str(zoo.folder / "root.pem")}
+        found = expiry.look(replace(WEB1, visit=visit), from_host=True, **options).certificates
+    assert len(found) == rows
+    assert ("install the Python package cryptography" in str(found)) == warns
+    assert any(row["verdict"] == "warning" for row in found) == warns
 
 
 @pytest.mark.parametrize("answer", [Unreachable("no"), CommandFailed("no"), "[]", "[[0", '[[0, "", {}]]'])

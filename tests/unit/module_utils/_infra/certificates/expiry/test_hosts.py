@@ -246,6 +246,6 @@ def test_the_code_of_hosts_needs_no_package_and_no_new_syntax() -> None:
             elif isinstance(node, ast.ImportFrom | ast.Import):
                 foreign.add((file.name, (getattr(node, "module", None) or node.names[0].name).partition(".")[0]))
     newer = {"graphlib", "tomllib", "zoneinfo"}
-    # test_from_host.py shows that ciphers.py also works without the library.
+    # test_from_host.py shows what a host without the library reports.
     packages = {each for each in foreign if each[1] not in sys.stdlib_module_names - newer}
-    assert packages == {("ciphers.py", "cryptography")}
+    assert packages == {("sealed.py", "cryptography")}

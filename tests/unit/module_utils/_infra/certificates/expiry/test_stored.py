@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, paths
 from cryptography.hazmat.primitives.asymmetric import ed25519, rsa
 from cryptography.hazmat.primitives.serialization import BestAvailableEncryption, Encoding, NoEncryption, PrivateFormat, pkcs12
@@ -88,6 +89,8 @@ def test_keys_in_key_stores() -> None:
     leaf, other = pki.issue("web", ROOT), pki.new_key()
     clear = pkcs12.serialize_key_and_certificates(b"web", leaf.key, leaf.x509, None, NoEncryption())
     swapped = clear.replace(*(key.private_bytes(Encoding.DER, PrivateFormat.PKCS8, NoEncryption()) for key in (leaf.key, other)))
+    version, _, digest = der.inside(swapped, der.element(swapped, 0))
+    swapped = pki.element(0x30, swapped[version.begin : digest.begin])  # without the digest, which fits no longer
     locked = pkcs12.serialize_key_and_certificates(b"web", leaf.key, leaf.x509, None, BestAvailableEncryption(b"changeit"))
     java = (CHECKOUT / "tests/fixtures/java/a.jks").read_bytes()
     for data, passwords, fits in ((clear, [], True), (swapped, [], False), (locked, [b"changeit"], True), (java, [b"hunter2-and-a-half"], True)):

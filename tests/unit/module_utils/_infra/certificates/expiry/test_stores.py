@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 imp
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, files, jks, kubeconfig, pkcs12
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, files, jks, kubeconfig, pkcs12, rounds
 from cryptography.hazmat.primitives.serialization import BestAvailableEncryption, NoEncryption
 from cryptography.hazmat.primitives.serialization import pkcs12 as writing
 from support import pki
@@ -110,20 +110,29 @@ def test_rounds_are_counted_before_they_are_worked(monkeypatch: pytest.MonkeyPat
     assert len(parse(unencrypted).chains) == 2, "serial numbers are no rounds"
 
 
-def test_a_certificate_that_the_library_refuses_says_nothing_about_the_password(folder: Path, openssl: Run) -> None:
+@pytest.mark.parametrize("options", [("-nomaciter",), ("-noiter",), ("-nomac", "-nocerts"), OLD], ids=" ".join)
+def test_no_count_of_rounds_is_missed(folder: Path, openssl: Run, options: Sequence[str]) -> None:
+    given = ("-in", "chain.pem", "-inkey", "key.pem", "-passout", f"pass:{PASSWORD}", "-iter", "3000")
+    openssl("pkcs12", "-export", "-out", "a.p12", *given, *options)
+    data = (folder / "a.p12").read_bytes()
+    counts = data.count(b"\x02\x02\x0b\xb8")
+    assert rounds.demanded(data) // 3000 == counts > 0
+
+
+def test_a_certificate_that_the_library_refuses_is_named_as_a_cause(folder: Path, openssl: Run) -> None:
     odd = pki.resigned(LEAF, INTERMEDIATE.key, pki.element(0x0C, b"web"), pki.element(0x13, b"a&b"))
     (folder / "odd.pem").write_bytes(pki.pem(odd) + INTERMEDIATE.pem)
     openssl("pkcs12", "-export", "-in", "odd.pem", "-inkey", "key.pem", "-name", "odd", "-out", "a.p12", "-passout", f"pass:{PASSWORD}")
     found = parse((folder / "a.p12").read_bytes(), PASSWORD)
-    assert (subjects(found), codes(found)) == ([["a&b", "Test Intermediate"]], [])
+    assert (subjects(found), codes(found)) == ([], ["wrong_password"])
+    assert "a certificate or cipher that cryptography refuses" in found.problems[0].text
 
 
-def test_what_is_not_encrypted_needs_no_password(folder: Path, openssl: Run) -> None:
+def test_what_is_not_encrypted_needs_the_password_too(folder: Path, openssl: Run) -> None:
     openssl("pkcs12", "-export", "-in", "chain.pem", "-inkey", "key.pem", "-certpbe", "NONE", "-out", "a.p12", "-passout", f"pass:{PASSWORD}")
     data = (folder / "a.p12").read_bytes()
-    for passwords, expected in (((), []), ((PASSWORD,), []), (("wrong",), ["wrong_password"])):
-        found = parse(data, *passwords)
-        assert (subjects(found), codes(found)) == ([["web", "Test Intermediate", "Test Root"]], expected)
+    assert subjects(parse(data, PASSWORD)) == [["web", "Test Intermediate", "Test Root"]]
+    assert (codes(parse(data)), codes(parse(data, "wrong"))) == (["password_needed"], ["wrong_password"])
 
 
 def test_lengths_may_be_left_open() -> None:
