@@ -42,6 +42,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.s
 
 GATE = "attestations"
 _NOUNS = {"scanned": "scan", "tested": "test result"}
+_IN_PODS = "integration"
 _OWN_TYPES = ("built", "tested", "scanned", "deployed", "verified", "promoted", "sbom", "provenance")
 _ABSENT = ("missing", "too_old")
 _OF_A_SCAN = ("scanner", "severity", "grace", "vex", "exceptions")
@@ -151,6 +152,7 @@ def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime
     if not newest:
         noun = _NOUNS.get(required.type, f"attestation `{required.type}`") + title.removeprefix(required.type)
         signers = " or ".join(names(required.by).rsplit(", ", 1))
+        remedy = remedy or _of_release(required, candidate, facts)
         return _Judged([("missing", f"no {noun} is signed by {signers}{remedy}")])
     recent = [fact for fact in newest if required.max_age is None or now - fact.time <= required.max_age]
     fresh = [fact for fact in recent if required.sample or not findings.by_sample(fact)]
@@ -165,6 +167,15 @@ def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime
         return replace(_scans(required, required.rule, fresh, candidate, facts, now), sample=all(map(findings.by_sample, fresh)))
     failed = [fact for fact in fresh if required.type == "tested" and fact.predicate.get("passed") is not True]
     return _Judged([("failed", f"{title}: {fact.predicate.get('suite')} failed at {past(fact.time)}") for fact in failed])
+
+
+def _of_release(required: Required, candidate: Candidate, facts: Facts) -> str:
+    """The key of an environment signs the tests that run in its pods. No build will ever sign them."""
+    if required.type != "tested" or required.series not in ("", _IN_PODS):
+        return ""
+    results = [fact for fact in facts.of("tested", candidate.digest) if _series(fact) == _IN_PODS]
+    signer = next((fact.by for fact in results if fact.by not in required.by), "")
+    return signer and f"; {signer} has signed that of smoke.command: to count it, add {signer} to `by` in policy.yml"
 
 
 def _scans(required: Required, rule: excuses.Rule, fresh: Sequence[Fact], candidate: Candidate, facts: Facts, now: datetime) -> _Judged:

@@ -89,8 +89,9 @@ def of_tests(route: Route, hops: Sequence[Hop], untested: Collection[str]) -> It
             cause = f"{name} asks for a test result, but the score.yaml of {', '.join(lacking)} names no tests."
             in_build = "Run them in the Containerfile, and write under metadata.slipway: build: {tests: unit}"
             in_pod = "Tests that need a database can be a smoke.command there."
+            its_key = f"The key of {hop.source.name} signs their result, so add it to `by` in the policy."
             without = f"Or remove `type: tested` from {name}'s policy.yml."
-            yield Problem(name, cause, f"{in_build}\n{in_pod}\n{without}")
+            yield Problem(name, cause, f"{in_build}\n{in_pod} {its_key}\n{without}")
             return
 
 

@@ -373,6 +373,12 @@ def test_two_signatures_of_one_key_are_one() -> None:
         pytest.param([suite_ran(), scanned()], "ok", "has tested, scanned", id="all there"),
         pytest.param([scanned()], "missing", "no test result is signed by ci", id="no tests"),
         pytest.param([suite_ran(by="alice"), scanned()], "missing", "no test result is signed by ci", id="tests by somebody else"),
+        pytest.param(
+            [suite_ran(by="alice", suite="integration"), scanned()],
+            "missing",
+            "no test result is signed by ci; alice has signed that of smoke.command: to count it, add alice to `by` in policy.yml",
+            id="tests in the pods of a release",
+        ),
         pytest.param([suite_ran(False), scanned()], "failed", "tested: unit failed", id="failed"),
         pytest.param([suite_ran(False, ago=40), suite_ran(ago=39), scanned()], "ok", "", id="mended"),
         pytest.param([suite_ran(ago=40), suite_ran(False, ago=39), scanned()], "failed", "", id="broken later"),
