@@ -6,13 +6,13 @@
   module_defaults:
     group/slipway.platform.aws: {region: "{{ molecule_region }}", endpoint_url: "{{ molecule_aws }}"}
   vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}" # it has the libraries of the collections
     __kubectl: ["{{ slipway_state_dir }}/bin/kubectl", "--kubeconfig={{ eks_result.kubeconfig }}"]
   tasks:
     - name: Read the results of the roles
       ansible.builtin.include_tasks: ../shared/results.yml
 
     - name: Check the resources with the modules of amazon.aws
-      tags: deep
       ansible.builtin.import_tasks: tasks/witness.yml
 
     - name: Check the endpoint, the support status and the subnets

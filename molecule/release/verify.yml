@@ -9,6 +9,7 @@
       namespace: release
     slipway.platform.release_info: *release
   vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}" # it has the libraries of the collections
     __kubectl: ["{{ slipway_state_dir }}/bin/kubectl", "--kubeconfig={{ kind_result.kubeconfig }}"]
     __ask: "{{ [ansible_playbook_python, slipway_project_dir ~ '/molecule/shared/ask.py'] + __kubectl }}"
     __ping: "{{ __ask + ['--namespace=release', 'service/echo', '80', '/ping'] }}"
@@ -28,6 +29,9 @@
           - __first.services.echo.pods | length == 2
           - __first.services.echo.image == ingress_result.image
         quiet: true
+
+    - name: Check the same with kubernetes.core
+      ansible.builtin.import_tasks: tasks/witness.yml
 
     - name: Check that the service answers
       ansible.builtin.command:
@@ -116,6 +120,10 @@
         revision: previous
       register: __back
       failed_when: __back is failed or __back.restores != __first.revision or __back.workloads[0].replicas != 2
+
+    - name: Check that kubernetes.core sees the first release again
+      tags: deep
+      ansible.builtin.import_tasks: tasks/witness.yml
 
     - name: Release the first revision again
       tags: deep

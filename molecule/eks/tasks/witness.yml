@@ -20,22 +20,7 @@
     filters: {association.subnet-id: "{{ eks_result.subnets.private.values() | list }}"}
   register: __witness_routes
 
-- name: Read the role of the nodes with amazon.aws
-  amazon.aws.iam_role_info:
-    name: slipway-molecule-nodes
-  register: __witness_nodes
-
-- name: Read the key of the Secrets with amazon.aws
-  amazon.aws.kms_key_info:
-    alias: slipway-molecule-secrets
-  register: __witness_key
-
-- name: Read the log group with amazon.aws
-  amazon.aws.cloudwatchlogs_log_group_info:
-    log_group_name: /aws/eks/slipway-molecule/cluster
-  register: __witness_logs
-
-- name: Check that amazon.aws sees the network, role, key and logs
+- name: Check that amazon.aws sees the network
   ansible.builtin.assert:
     that:
       - __witness_vpc.vpcs | map(attribute='id') == [eks_result.vpc.id]
@@ -44,6 +29,33 @@
       - __witness_subnets.subnets | selectattr('map_public_ip_on_launch') | length == 0
       - __witness_gateways.result | map(attribute='subnet_id') | sort == eks_result.subnets.public.values() | sort
       - __outward | map(attribute='nat_gateway_id') | sort == __witness_gateways.result | map(attribute='nat_gateway_id') | sort
+    quiet: true
+  vars:
+    __routes: "{{ __witness_routes.route_tables | map(attribute='routes') | flatten | selectattr('destination_cidr_block', 'defined') }}"
+    __outward: "{{ __routes | selectattr('destination_cidr_block', 'eq', '0.0.0.0/0') }}"
+
+- name: Read the role of the nodes with amazon.aws
+  tags: deep
+  amazon.aws.iam_role_info:
+    name: slipway-molecule-nodes
+  register: __witness_nodes
+
+- name: Read the key of the Secrets with amazon.aws
+  tags: deep
+  amazon.aws.kms_key_info:
+    alias: slipway-molecule-secrets
+  register: __witness_key
+
+- name: Read the log group with amazon.aws
+  tags: deep
+  amazon.aws.cloudwatchlogs_log_group_info:
+    log_group_name: /aws/eks/slipway-molecule/cluster
+  register: __witness_logs
+
+- name: Check that amazon.aws sees the role, key and logs
+  tags: deep
+  ansible.builtin.assert:
+    that:
       - __role.arn == eks_result.node_role
       - __role.assume_role_policy_document.Statement | map(attribute='Principal') == [dict(Service='ec2.amazonaws.com')]
       - __role.managed_policies | map(attribute='policy_name') | sort == ['AmazonEC2ContainerRegistryPullOnly', 'AmazonEKSWorkerNodeMinimalPolicy']
@@ -51,6 +63,4 @@
       - __witness_logs.log_groups | map(attribute='retention_in_days') == [30]
     quiet: true
   vars:
-    __routes: "{{ __witness_routes.route_tables | map(attribute='routes') | flatten | selectattr('destination_cidr_block', 'defined') }}"
-    __outward: "{{ __routes | selectattr('destination_cidr_block', 'eq', '0.0.0.0/0') }}"
     __role: "{{ __witness_nodes.iam_roles | first }}"
