@@ -197,8 +197,10 @@ site: python ## write the documentation as a web site to .slipway/site
 # Lock the development packages first and constrain the others to them, so that tests run with the released versions. Without --upgrade, uv keeps existing pins.
 .PHONY: lock
 lock: python ## upgrade every pinned Python package to its newest allowed version
-	@uv pip compile --quiet --no-header --universal --generate-hashes --python-version 3.11 --upgrade requirements-dev.txt --output-file requirements-dev.lock
-	@uv pip compile --quiet --no-header --universal --generate-hashes --python-version 3.11 --upgrade --constraints requirements-dev.lock requirements.txt --output-file requirements.lock
+	@uv pip compile --quiet --no-header --universal --generate-hashes --python-version 3.11 --upgrade \
+		scripts/requirements-dev.txt --output-file scripts/requirements-dev.lock
+	@uv pip compile --quiet --no-header --universal --generate-hashes --python-version 3.11 --upgrade \
+		--constraints scripts/requirements-dev.lock requirements.txt --output-file requirements.lock
 	@uv pip compile --quiet --no-header --no-deps --generate-hashes --python-version 3.12 --upgrade --output-file scripts/collections.lock - <<<ansible
 	@uv pip compile --quiet --no-header --universal --generate-hashes --python-version 3.11 --upgrade --output-file tests/checkov/requirements.lock - <<<checkov
 	@uv pip compile --quiet --no-header --no-annotate --generate-hashes --python-version 3.13 --upgrade --output-file tests/ansible_releases/newest.lock requirements.txt

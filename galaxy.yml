@@ -17,11 +17,9 @@ issues: https://example.org/slipway/platform/issues
 build_ignore:
   # Of no use outside a checkout.
   - .ansible
-  - .ansible-lint
   - .ci
   - .config
   - .github
-  - .importlinter
   - .slipway
   - .slipway-backups
   - .venv
@@ -37,7 +35,6 @@ build_ignore:
   - molecule
   - prod
   - pyproject.toml
-  - requirements-dev.*
   - scripts
   - simulator
   - stage

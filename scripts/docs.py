@@ -117,7 +117,7 @@ def module_table(names: Iterable[str]) -> list[str]:
 def architecture_page() -> str:
     """Return the page with a row for each package, in the order of the layers."""
     rules = ConfigParser()
-    rules.read(CHECKOUT / ".importlinter")
+    rules.read(CHECKOUT / ".config/importlinter.ini")
     packages = {name: package_of(name) for name in action_names()}
     lines = ["", "| Package | Purpose | Modules and steps |", "| --- | --- | --- |"]
     for folder in rules["importlinter:contract:layers"]["layers"].split():

@@ -41,7 +41,7 @@ quick:
     fresh: 700
 
 # Every suite reads these.
-shared: [requirements*, scripts/bootstrap]
+shared: [requirements*, scripts/requirements*, scripts/bootstrap]
 
 # What files need although their text does not show it, since they compute the name or are no Python or YAML.
 unseen:
@@ -68,7 +68,7 @@ suites:
   # --- static checks that `make test` leaves out
   ansible-lint:
     command: scripts/lint ansible-lint
-    reads: [.ansible-lint, inventories/*.yml, molecule/*.yml, playbooks, roles/*.yml, tests/*.yml]
+    reads: [.config/ansible-lint.yml, inventories/*.yml, molecule/*.yml, playbooks, roles/*.yml, tests/*.yml]
     cost: 422 # measured
   documentation:
     command: scripts/lint docs links

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rules of docs/design/architecture.md, besides those for imports in .importlinter. A failure says what to move where."""
+"""The rules of docs/design/architecture.md, besides those for imports. A failure says what to move where."""
 
 from __future__ import annotations
 

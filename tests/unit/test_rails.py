@@ -42,12 +42,15 @@ def debian_packages() -> dict[str, str]:
 
 
 def test_what_is_tested_is_what_runs() -> None:
-    runtime, development = pins("requirements.lock"), pins("requirements-dev.lock")
+    runtime, development = pins("requirements.lock"), pins("scripts/requirements-dev.lock")
     different = {name: (version, development.get(name)) for name, version in runtime.items() if development.get(name) != version}
-    assert not different, f"requirements.lock and requirements-dev.lock differ: {different}; run make lock"
+    assert not different, f"requirements.lock and scripts/requirements-dev.lock differ: {different}; run make lock"
 
 
-@pytest.mark.parametrize(("requirements", "lock"), [("requirements.txt", "requirements.lock"), ("requirements-dev.txt", "requirements-dev.lock")])
+@pytest.mark.parametrize(
+    ("requirements", "lock"),
+    [(f"{name}.txt", f"{name}.lock") for name in ("requirements", "scripts/requirements-dev")],
+)
 def test_every_requirement_has_a_lower_bound_and_a_pin(requirements: str, lock: str) -> None:
     names = [re.fullmatch(r"([\w.-]+)(?:\[\w+\])?>=[\d.]+(?:; .+)?", line) for line in bounds(requirements)]
     assert all(names), f"{requirements}: only lower bounds, name>=version"
@@ -167,7 +170,7 @@ BOOTSTRAP_FILES = (
     "scripts/collections.lock",
     "scripts/debian-packages.txt",
     "requirements.lock",
-    "requirements-dev.lock",
+    "scripts/requirements-dev.lock",
     "requirements.yml",
 )
 
@@ -367,7 +370,7 @@ def test_the_small_environment_never_replaces_the_full_one(tmp_path: Path) -> No
         assert done.returncode == 0, done.stderr
         return re.findall(r"requirements(?:-dev)?\.lock", (tmp_path / "uv").read_text())
 
-    link, lock = tmp_path / "checkout/.venv", tmp_path / "checkout/requirements-dev.lock"
+    link, lock = tmp_path / "checkout/.venv", tmp_path / "checkout/scripts/requirements-dev.lock"
     assert run("local") == run("local") == ["requirements.lock"]
     assert run() == ["requirements.lock", "requirements-dev.lock"]
     full = link.resolve()

@@ -42,7 +42,7 @@ def test_playbooks_get_the_values_of_every_feature() -> None:
 
 def test_a_feature_names_no_options_of_a_higher_folder() -> None:
     """import-linter does not see names in texts."""
-    layers = re.findall(r"(?m)^    (_[a-z]+)$", (CHECKOUT / ".importlinter").read_text())
+    layers = re.findall(r"(?m)^    (_[a-z]+)$", (CHECKOUT / ".config/importlinter.ini").read_text())
     for path in FILES:
         named = set(re.findall(r'"(_[a-z]+)\.', (CORE / path).read_text()))
         assert named <= set(layers[layers.index(path.parts[0]) :]), path

@@ -215,4 +215,4 @@ def test_the_scenario_has_its_ports_beside_those_of_local(shop):
 
 def test_a_project_pins_the_tested_molecule(shop):
     pin = (shop / "requirements-test.txt").read_text().splitlines()[-1]
-    assert f"\n{pin} " in (CHECKOUT / "requirements-dev.lock").read_text(), "correct examples/project"
+    assert f"\n{pin} " in (CHECKOUT / "scripts/requirements-dev.lock").read_text(), "correct examples/project"
