@@ -136,7 +136,7 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
         path, entry = file.path, locked.entries.get(file.path, Entry(""))
         is_current = entry.digest == authorship.current[path].digest and path not in stale
         exists, is_listed = os.path.lexists(folder / path), path in locked.entries
-        if not (is_listed or _matters(path, exists, bases) or (exists and not locked.entries)):
+        if not _matters(path, exists, bases, locked):
             continue
         if exists and is_listed and not authorship.written(path):
             # Nothing tells Slipway's old lines from the team's, so the whole file is a conflict.
@@ -156,9 +156,11 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
     return entries
 
 
-def _matters(path: str, exists: bool, written: Mapping[str, Marks]) -> bool:
+def _matters(path: str, exists: bool, written: Mapping[str, Marks], locked: Lock) -> bool:
     """Tell whether a project has this file from Slipway, needs it, or has one of its own in the way."""
-    return path in written or _is_used(path, written) or (exists and _has_pipelines(written))
+    if path in locked.entries or path in written or _is_used(path, written):
+        return True
+    return exists and (_has_pipelines(written) or not locked.entries)  # without a lock, it may be Slipway's
 
 
 def _bases(authorship: Authorship, paths: Sequence[str]) -> dict[str, Marks]:
