@@ -68,7 +68,7 @@ _FOR_A_SERVER = {
 
 
 def describe(project: Project) -> list[Draft]:
-    """Manifests describe production, so they come first, unless an option names a part of another file."""
+    """Manifests describe production, so they come first, unless an option names another file."""
     choices, folder = project.choices, project.folder
     names_manifests = choices.manifests not in ("", NONE) or choices.values or choices.image or choices.main
     is_declined = choices.file or choices.profile or choices.manifests == NONE
@@ -78,8 +78,7 @@ def describe(project: Project) -> list[Draft]:
     name = choices.name or label(folder.root.name)
     project.hidden.public |= {name, folder.root.name}
     is_built = builds.usual(project) or Source(folder, ".").language
-    is_composed = choices.keep or choices.skip or (compose.usual(folder) and not is_built)
-    prefers_compose = is_composed and not names_manifests
+    prefers_compose = compose.usual(folder) and not is_built and not names_manifests
     reads_manifests = not (is_declined or prefers_compose)
     draft = own_manifests.describe(project, name) if reads_manifests else None
     if names_manifests and not draft:

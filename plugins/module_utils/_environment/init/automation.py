@@ -7,15 +7,21 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Iterator, Sequence
+from functools import lru_cache
 from typing import Any, TypeVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import preferred
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import DOCKERFILE, Folder, is_aside, joined
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import is_for_developers
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import DOCKERFILE, Folder, Word, is_aside, joined
 
 _Candidate = TypeVar("_Candidate")
 _WITH_A_DEFAULT = re.compile(r"\$\{\w+:?-([^{}]*)\}")
 _CONTEXT = re.compile(r"(?m)^(?:context|build): ([\w./-]+)(?![^\n])")
-_PUSH = re.compile(r"(?<![a-z]-)push\b(?!: false)", re.IGNORECASE)
+_DEPLOYS = re.compile(r"\bhelm (?!lint|dep)|\b(?:kustomize|kubectl) |\brepoURL: ")
+"""A command that renders or applies files, or the source of an application of Argo CD."""
+_BUILDS = re.compile("build|context|erfile")
+_TELLING = re.compile(f"{_DEPLOYS.pattern}|{_BUILDS.pattern}")
+_PUSH = re.compile(r"(?<![a-z]-)push\b(?!: false)|--destination\b", re.IGNORECASE)
 
 
 def narrowed(candidates: Sequence[_Candidate], *signs: Callable[[_Candidate], object]) -> list[_Candidate]:
@@ -26,26 +32,32 @@ def narrowed(candidates: Sequence[_Candidate], *signs: Callable[[_Candidate], ob
     return kept
 
 
-def passages(folder: Folder, word: str) -> list[str]:
-    """Return each command and each step with this word. Files for development do not count."""
-    found: list[str] = []
+@lru_cache(maxsize=1)
+def _passages(folder: Folder) -> list[Word]:
+    """Return each command and each step. Its place is its file, and the keys above it."""
+    found: list[Word] = []
     for file in folder.of_operations:
-        is_yaml = file.endswith((".yaml", ".yml"))
         is_near = file.startswith(".") or file.count("/") <= 1
         counts = is_near and not (is_aside(file) or preferred.is_for_development(file) or DOCKERFILE.fullmatch(file))
-        if counts and not file.endswith(".json") and word in (text := folder.glance(file)):
-            found += _of_value(folder.documents(file) if is_yaml else text)
-    return [_WITH_A_DEFAULT.sub(r"\1", passage) for passage in found if word in passage]
+        if counts and not file.endswith(".json") and _TELLING.search(text := folder.glance(file)):
+            found += _of_value(folder.documents(file) if file.endswith((".yaml", ".yml")) else text, file)
+    return [Word(_WITH_A_DEFAULT.sub(r"\1", passage), passage.where) for passage in found]
+
+
+def deployments(folder: Folder) -> list[str]:
+    """Return the passages that deploy. Those of tests fill a passing cluster, but a file for `ci` may have any job."""
+    deploying = filter(_DEPLOYS.search, _passages(folder))
+    return [each for each in deploying if not is_for_developers(re.sub(r"\bci\b", "", each.where))]
 
 
 def words(passage: str) -> list[str]:
-    return [posixpath.normpath(word) for word in re.findall(r"[\w./-]+", passage)]
+    """A variable before a path is taken for the top folder."""
+    return [posixpath.normpath(word) for word in re.findall(r"[\w./-]+", re.sub(r"\$[{(]?\w+[})]?/", "", passage))]
 
 
 def deploys(folder: Folder, path: str) -> bool:
-    """Tell whether a command of Helm, Kustomize or kubectl names this path, or a file below it."""
-    commands = [each for each in passages(folder, path) if re.search(r"\b(?:helm|kustomize|kubectl) ", each)]
-    return any(f"{word}/".startswith(f"{path}/") for command in commands for word in words(command)[1:])
+    """Tell whether the team deploys this path, or a file below it."""
+    return any(f"{word}/".startswith(f"{path}/") for passage in deployments(folder) for word in words(passage)[1:])
 
 
 def pushes(passage: str) -> bool:
@@ -54,9 +66,9 @@ def pushes(passage: str) -> bool:
 
 def builds(folder: Folder) -> Iterator[tuple[str, str]]:
     """Yield each passage that builds a single Dockerfile, after that file."""
-    for passage in dict.fromkeys(each for word in ("build", "context", "erfile") for each in passages(folder, word)):
+    for passage in filter(_BUILDS.search, _passages(folder)):
         contexts = _CONTEXT.findall(passage)
-        named = {word for word in words(passage) if DOCKERFILE.fullmatch(word) and word != "dockerfile"}
+        named = {word for word in words(passage) if DOCKERFILE.fullmatch(word) and word.lstrip("-") != "dockerfile"}
         takes_the_usual = (contexts or re.search("docker[ /]build", passage)) and not re.search("file: | -f ", passage)
         if len(named) == 1 or (takes_the_usual and not named):
             name = min(named, default="Dockerfile")
@@ -65,16 +77,16 @@ def builds(folder: Folder) -> Iterator[tuple[str, str]]:
             yield next((path for path in paths if path in folder.of_operations), ""), passage
 
 
-def _of_value(value: Any) -> Iterator[str]:
+def _of_value(value: Any, where: str) -> Iterator[Word]:
     if isinstance(value, str):
-        yield from re.sub(r"(?m)^\s*#.*|\\\n", " ", value).split("\n")
+        yield from (Word(line, where) for line in re.sub(r"(?m)^\s*#.*|\\\n", " ", value).split("\n"))
     elif isinstance(value, list):
-        yield from (passage for item in value for passage in _of_value(item))
+        yield from (passage for item in value for passage in _of_value(item, where))
     elif isinstance(value, dict):
         if own := _entries(value):  # a step has settings of its own, and further ones a level below
             inner = [line for each in value.values() if isinstance(each, dict) for line in _entries(each)]
-            yield "\n".join([*own, *inner])
-        yield from _of_value(list(value.values()))
+            yield Word("\n".join([*own, *inner]), where)
+        yield from (passage for key, each in value.items() for passage in _of_value(each, f"{where} {key}"))
 
 
 def _entries(mapping: dict[Any, Any]) -> list[str]:

@@ -33,43 +33,55 @@ def server_in(workload: Found) -> images.Known | None:
 
 def replace_servers(draft: Draft, rendered: Rendered, workloads: Sequence[Found], is_shared: bool) -> list[Found]:
     """Return the servers to omit. ``is_shared``: other services may use them, so each needs a sign of its use."""
-    servers = {workload.title: known for workload in workloads if (known := server_in(workload))}
     own = [each for each in workloads if rendered.is_ours(each)]
-    others = [each for each in workloads if each.title not in servers and each not in own]
+    others = [each for each in workloads if not server_in(each) and each not in own]
     omitted = []
-    for known in dict.fromkeys(servers.values()):
-        alike = [each for each in workloads if servers.get(each.title) == known]
+    for known, alike in _servers([each for each in workloads if each not in own], rendered):
         first, hosts = alike[0], {host for each in alike for host in _hosts(each, rendered)}
         if any(each.name in draft.project.choices.keep for each in alike):
             continue
-        if users := [each.name for each in others if _names(hosts, each, rendered)]:
+        if users := dict.fromkeys(each.name for each in others if _names(hosts, each, rendered)):
             why = f"stays, because score.yaml can't lead {', '.join(users)} to Slipway's {known.type}"
             draft.ask(first.file, first.title, why, f"to get that, {draft.project.for_workloads('skip', *users)}")
             continue
         omitted += alike
         is_named = any(_names(hosts, each, rendered) for each in own)
-        _replace(draft, alike, known, hosts, is_shared, is_named)
+        has_driver = draft.source.needs(connections.KINDS[known.type].drivers)
+        if is_shared and not (is_named or has_driver or draft.source.file_with(as_a_host(hosts).pattern)):
+            line = f"if it does, resources.NAME: {{type: {known.type}}}, and its address in a variable"
+            draft.note(first.file, first.title, f"is omitted, and nothing shows that {draft.name} uses it", line)
+        else:
+            _replace(draft, alike, known, hosts, is_shared)
     return omitted
 
 
-def _replace(
-    draft: Draft,
-    alike: Sequence[Found],
-    known: images.Known,
-    hosts: set[str],
-    is_shared: bool,
-    is_named: bool,
-) -> None:
-    """Offer a resource for the workloads of a server. ``is_named``: the service's own workloads have its host."""
-    first = alike[0]
-    has_driver = draft.source.needs(connections.KINDS[known.type].drivers)
-    is_used = is_named or has_driver or draft.source.file_with(as_a_host(hosts).pattern)
-    if is_shared and not is_used:
-        line = f"if it does, resources.NAME: {{type: {known.type}}}, and its address in a variable"
-        draft.note(first.file, first.title, f"is omitted, and nothing shows that {draft.name} uses it", line)
-        return
+def _servers(workloads: Sequence[Found], rendered: Rendered) -> list[tuple[images.Known, list[Found]]]:
+    """Return each server with its workloads. A replica has a host of its primary, or names one. Others stay apart."""
+    servers: list[tuple[images.Known, list[Found]]] = []
+
+    def follows(replica: Found, primary: Found) -> bool:
+        hosts = _hosts(primary, rendered)
+        return bool(hosts & _hosts(replica, rendered)) or _names(hosts, replica, rendered)
+
+    for workload in workloads:
+        if known := server_in(workload):
+            alike = [members for kind, members in servers if kind.type == known.type]
+            related = [members for members in alike if follows(workload, members[0]) or follows(members[0], workload)]
+            if related:
+                related[0].append(workload)
+            else:
+                servers.append((known, [workload]))
+    return servers
+
+
+def _replace(draft: Draft, alike: Sequence[Found], known: images.Known, hosts: set[str], is_shared: bool) -> None:
+    """Declare a resource in place of the workloads of a server."""
+    first, usual = alike[0], "db" if known.type in connections.DATABASES else known.type
+    name = first.name if usual in draft.resources else usual
+    server = Server(name, known.type, hosts, {"params": {"extensions": [known.extension]}} if known.extension else {})
+    draft.project.servers.append(server)
     for workload in alike:
-        _offer(draft, workload, known, hosts)
+        _offer(draft, workload, server)
     if is_shared:
         why = f"becomes a resource of {draft.name} alone, but the other programs may need the same data"
         draft.ask(first.file, first.title, why, "the same `id` in that resource of each score.yaml")
@@ -93,25 +105,18 @@ def _names(hosts: set[str], workload: Found, rendered: Rendered) -> bool:
     return bool(as_a_host(hosts, hosts).search(repr([values, commands, maps])))
 
 
-def _offer(draft: Draft, workload: Found, known: images.Known, hosts: set[str]) -> None:
-    """Declare a resource in place of a workload. Replicas of a server share one."""
-    if same := next((each for each in draft.project.servers if each.type == known.type), None):
-        same.hosts |= hosts
-    else:
-        name = "db" if known.type in ("postgres", "mysql") and not draft.has("postgres", "mysql") else known.type
-        same = Server(name, known.type, hosts, {"params": {"extensions": [known.extension]}} if known.extension else {})
-        draft.project.servers.append(same)
+def _offer(draft: Draft, workload: Found, server: Server) -> None:
     has_volume = pods.claim_names(pods.spec(workload)) or items(workload.body, "spec", "volumeClaimTemplates")
-    same.more |= {"class": "persistent"} if known.type == "redis" and has_volume else {}
-    resource = draft.use(same)
+    server.more |= {"class": "persistent"} if server.type == "redis" and has_volume else {}
+    resource = draft.use(server)
     evidence = f"{workload.file} has {workload.title}, which is omitted; the resource {resource} starts empty"
     keep = f"to keep your own, {draft.project.for_workloads('keep', workload.name)}"
-    if known.type == "redis" and not has_volume:
+    if server.type == "redis" and not has_volume:
         draft.note(workload.file, workload.title, f"is omitted, and the resource {resource} takes its place", keep)
         return
-    load = f"; ./slipway local load {draft.name} --file DUMP fills it" if known.type == "postgres" else ""
+    load = f"; ./slipway local load {draft.name} --file DUMP fills it" if server.type == "postgres" else ""
     external = Answer("No, one outside", do="name it under slipway_resources in the inventory (docs/services/score.md)")
-    text = f"Should Slipway's {known.type} take the place of {workload.title}?"
+    text = f"Should Slipway's {server.type} take the place of {workload.title}?"
     draft.question(Topic.DATA, text, evidence + load, Answer("Yes"), Answer("No", do=keep), external)
 
 
@@ -152,15 +157,16 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
     """Set the variables that led to a bundled server or hold a secret. All others stay in the team's files."""
     own: _Origins = {}
     of_other_images: _Origins = {}
+    written: list[str] = []
     for workload in reversed(workloads):
         for container in pods.containers(pods.spec(workload)):
             given, origins = environment(container, rendered, workload.file)
             draft.given |= given if rendered.runs_ours(container) else {}
             (own if rendered.runs_ours(container) else of_other_images).update(origins)
+            written += [name for name in given if name not in origins and _is_refused(name, given[name])]
     for name, value in draft.given.items():
         draft.project.hidden.learn(name, value)
     draft.variables |= connections.replaced(draft, draft.given)
-    written = [name for name, value in draft.given.items() if detector.in_text(name, value) is detector.Level.NAMED]
     # All variables from one key of a Secret get one value, so each key needs a single name.
     further = {origin: name for name, origin in of_other_images.items() if origin not in own.values()}
     unset = [name for name in (*own, *written, *further.values()) if name not in draft.variables]
@@ -172,6 +178,10 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
         is_of_the_files = host.startswith(own_hosts) and ".svc" in host
         if name not in draft.variables and host and not is_of_the_files:
             variables.name_outside_host(draft, name, value)
+
+
+def _is_refused(name: str, value: str) -> bool:
+    return bool(detector.shape(value)) or detector.in_text(name, value) is detector.Level.NAMED
 
 
 def _uses_of_secrets(workloads: Sequence[Found]) -> dict[str, str]:

@@ -22,6 +22,7 @@ class _Kind:
     drivers: str
 
 
+DATABASES = ("postgres", "mysql")
 _SQL = "DATABASE DB SQLALCHEMY_DATABASE SPRING_DATASOURCE"
 KINDS = {
     "postgres": _Kind(
@@ -112,6 +113,15 @@ def role(name: str, prefix: str) -> str:
     """Return the output that a variable with this prefix stands for, or ""."""
     end = name.upper().removeprefix(prefix).removeprefix("_") if name.upper().startswith(prefix) else ""
     return next((output for output, ends in _ROLES.items() if end in ends.split("|")), "")
+
+
+def has_database(draft: Draft) -> bool:
+    """It may also be one outside: at a URL or a host in a variable, or at an address that is secret."""
+    for name, value in draft.given.items():
+        roles = {role(name, prefix) for kind in DATABASES for prefix in KINDS[kind].prefixes.split()}
+        if kind_of(value) in DATABASES or (value and "host" in roles) or ("uri" in roles and MARK.fullmatch(value)):
+            return True
+    return draft.has(*DATABASES)
 
 
 def server_at(draft: Draft, host: str, scheme: str = "") -> Server | None:

@@ -99,7 +99,7 @@ def joined(project: Project, declared: Declared, composed: Application, keep: Se
 
 def _kind(service: Data) -> str:
     known = images.known(service.get("image", ""))
-    return "database" if known.type in needs.DATABASES else known.type or images.name_of(service.get("image", ""))
+    return "database" if known.type in connections.DATABASES else known.type or images.name_of(service.get("image", ""))
 
 
 def _left_out(project: Project, declared: Declared, name: str, service: Data) -> None:
@@ -187,12 +187,6 @@ def _own_address(draft: Draft, declared: Declared, name: str, value: str) -> str
     return former.sub(lambda host: f"${{resources.dns.{'url' if host[1] else 'host'}}}", escaped(value))
 
 
-def _has_database(draft: Draft) -> bool:
-    """It may also be one outside, at the URL in a variable."""
-    kinds = set(map(connections.kind_of, draft.given.values()))
-    return draft.has(*needs.DATABASES) or not kinds.isdisjoint(needs.DATABASES)
-
-
 def finish(group: Group, declared: Declared) -> None:
     """Add what refers to the processes of a described service, and the open questions."""
     draft = group.draft
@@ -213,7 +207,7 @@ def finish(group: Group, declared: Declared) -> None:
     for number, (schedule, line) in enumerate(declared.jobs, 1):
         job = {"schedule": schedule, "command": commands.carried(draft, commands.of_line(line, line.where))}
         draft.ours.setdefault("cron", {})[f"job-{number}"] = job | ({"volumes": False} if draft.has("volume") else {})
-    if "migrate" in draft.ours and declared.services and not _has_database(draft):
+    if "migrate" in draft.ours and declared.services and not connections.has_database(draft):
         why = "is declared, but no file names its database"
         draft.ask("", "the migration", why, "resources.db: {type: postgres}, and its `uri` in a variable")
     for question in declared.questions:

@@ -116,7 +116,7 @@ class Project:
         raise InvalidInput("\n  ".join([f"nothing is written: {doubt}. Choose by a command:", *by_command]))
 
     def for_workloads(self, option: str, *names: str) -> str:
-        """Return the advice to keep or skip them. Without --manifests, that option would choose a compose file."""
+        """Return the advice to keep or skip them."""
         listed = ",".join(dict.fromkeys([*getattr(self.choices, option), *names]))
         return f"{_REPEAT} --manifests {shlex.quote(self.choices.manifests)} --{option} {listed}"
 

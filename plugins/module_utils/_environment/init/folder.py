@@ -24,7 +24,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
 _FOREIGN = ("node_modules", "vendor", "venv", "target", "__pycache__")
-_ASIDE = ("test", "tests", "spec", "docs", "examples")
+OF_TESTS = ("test", "tests", "testdata", "spec")
+_ASIDE = (*OF_TESTS, "docs", "examples")
 DOCKERFILE = re.compile(r"(?i)(?:.*[./_-])?(?:docker|container)file(?:[._-](?![^/]*(?:ignore|\.md)\Z)[^/]+)?")
 _OF_OPERATIONS = re.compile(rf"{DOCKERFILE.pattern}|[^.]+|.*\.(?:ya?ml(?:\.\w+)?|json|sh)")
 
@@ -57,9 +58,9 @@ def is_aside(path: str) -> bool:
     return not set(path.split("/")[:-1]).isdisjoint(_ASIDE)
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class Folder:
-    """``root`` has no links in it."""
+    """``root`` has no links in it. Each run has an object of its own, which keeps what was read."""
 
     root: Path
 

@@ -9,7 +9,7 @@ import re
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, scripts, steps
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, connections, scripts, steps
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.programs import Kind
 
@@ -134,7 +134,7 @@ def _second_migration(draft: Draft) -> None:
 def ask_about_migration(draft: Draft, words: Sequence[str]) -> None:
     """A migration gets no volumes, so SQLite must be migrated where it runs."""
     for step in [step for step in steps.of(draft, words) if step.kind is Kind.MIGRATION]:
-        if "migrate" in draft.ours or draft.has("postgres", "mysql"):
+        if "migrate" in draft.ours or connections.has_database(draft):
             do = "remove that step from there" + ("" if "migrate" in draft.ours else ", and write it as `migrate`")
             answers = Answer("No, only each release", do=do), Answer("Yes, although a restart may undo a restore")
             evidence = f"{step.where or 'its command'} {_about(step)}, which {_AT_EACH_START}"

@@ -19,13 +19,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import automation
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Project, is_for_developers, label
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, is_aside, joined, leaves
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import OF_TESTS, Folder, is_aside, joined, leaves
 
 _ENVIRONMENT = re.compile(
     r"(?<![a-z])(?:(?:(?:pre|non)-?)?prod(?:uction)?|stag(?:e|ing)|dev(?:elopment)?|local|uat|qa)(?![a-z])",
 )
 _PRODUCTION = ("prod", "production")
 _CHART = "Chart.yaml"
+_VALUES_OPTION = re.compile(r" (?:-f|--values)[ =](\S+)")
 _YAML = (".yaml", ".yml")
 _KEYS_OF_AN_OBJECT = [re.compile(rf"""\b{key}["']?\s*:""") for key in ("apiVersion", "kind", "metadata")]
 _DEPLOYMENT = re.compile(r"""\bkind["']?\s*:\s*["']?(?:Deployment|StatefulSet)\b""")
@@ -112,6 +113,9 @@ def name_unused(project: Project) -> None:
     folder, used = project.folder, project.used
     charts, overlays, plain = _sorted(folder, [file for file in folder.of_operations if file not in used])
     paths = [*charts, *overlays, *_shortened(folder, plain)]
+    # Beside other manifests, a folder `test` is an environment. Elsewhere, it has the fixtures of tests.
+    tops = {path.partition("/")[0] for path in (*used, *paths) if set(path.split("/")).isdisjoint(OF_TESTS)}
+    paths = [path for path in paths if path.partition("/")[0] in tops]
     project.pass_over(paths, "is not read, so its objects are not released", "--manifests PATH")
 
 
@@ -237,13 +241,15 @@ def _values_files(folder: Folder, chart: str) -> Iterator[str]:
 
 def _chart(folder: Folder, chart: str) -> list[Candidate]:
     """Only its exact name or the team's own command makes a file that of production. It may hold an allowlist."""
-    usual, values = Source(Tool.HELM, (chart,)), list(_values_files(folder, chart))
-    layers = _layers(folder, values)
+    usual, layers = Source(Tool.HELM, (chart,)), _layers(folder, chart)
+    values = list(dict.fromkeys([*_values_files(folder, chart), *(file for each in layers for file in each)]))
     pairs, fitting = [], []
     for file in values:
         path = posixpath.relpath(file, chart)
         name = "" if is_aside(path) else _variant(path, posixpath.basename(chart))
-        own = [each for each in layers if name and file in each]
+        own = [each for each in layers if file in each]
+        if not name and own and all(file != each[-1] for each in own):
+            continue  # the team gives it only below other files
         pairs.append((name, replace(usual, values=own[0] if len(own) == 1 else (file,))))
         fitting += [] if is_aside(path) or is_for_another_environment(path) else pairs[-1:]
     candidate = Candidate(chart, usual, usual, {name: source for name, source in pairs if name}, values)
@@ -263,10 +269,15 @@ def _with_values_of_production(
     return chosen if is_sure else [*chosen, candidate]
 
 
-def _layers(folder: Folder, values: Sequence[str]) -> set[tuple[str, ...]]:
-    """Return the values files that each of the team's Helm commands names, in its order."""
-    commands = [each for each in automation.passages(folder, "helm ") if "\n" not in each]
-    return {tuple(word for word in automation.words(command) if word in values) for command in commands}
+def _layers(folder: Folder, chart: str) -> list[tuple[str, ...]]:
+    """Return the values files of each Helm command that names no other chart, in its order."""
+    others = set(_folders_with(folder.of_operations, _CHART)) - {chart, "."}
+    usable = {file for file in folder.of_operations if file.endswith(_YAML)} - {joined(chart, "values.yaml")}
+    commands = [each for each in automation.deployments(folder) if "helm " in each and "\n" not in each]
+    own = [each for each in commands if others.isdisjoint(automation.words(each))]
+    named = [automation.words(" ".join(_VALUES_OPTION.findall(each))) for each in own]
+    layers = [tuple(file for file in files if file in usable) for files in named]
+    return list(dict.fromkeys(filter(None, layers)))
 
 
 def _overlays(overlays: Sequence[str]) -> Iterator[Candidate]:

@@ -14,7 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
 
-DATABASES = ("postgres", "mysql")
 _A_FILE = re.compile(r"[\w+]+:///(?!.*\bhost=)|(?:jdbc:)?(?:sqlite3?|file):")
 """A URL without a server."""
 _NAMES = {"redis": "redis", "amqp": "broker", "s3": "bucket"}
@@ -22,7 +21,7 @@ _NAMES = {"redis": "redis", "amqp": "broker", "s3": "bucket"}
 
 def server_like(project: Project, kind: str) -> Server | None:
     """Return a server of this type, or else the other kind of database."""
-    alike = DATABASES if kind in DATABASES else (kind,)
+    alike = connections.DATABASES if kind in connections.DATABASES else (kind,)
     servers = [server for server in project.servers if server.type in alike]
     return min(servers, key=lambda server: server.type != kind, default=None)
 

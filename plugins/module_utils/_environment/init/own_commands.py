@@ -95,7 +95,7 @@ def _ask_about_hosts(draft: Draft, found: Rendered, container: _Container) -> No
             evidence = f"{losses.summary(places)} names the omitted {server.type}, so it would wait for ever, or fail"
             do = "remove a wait from your files, since the resource is ready before each release. Let any other use "
             do += f"read a variable, and set that to {draft.output(server, 'host')}{container.omission}"
-            text = f"Does {container.title} call the old {server.type}?"
+            text = f"Does {container.title} call the old {server.type}, now the resource {draft.use(server)}?"
             draft.question(Topic.DATA, text, evidence, Answer("Yes", do=do), Answer("No"))
 
 

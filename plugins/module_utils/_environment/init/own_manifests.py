@@ -58,8 +58,7 @@ def describe(project: Project, name: str) -> Draft | None:
     found = candidate and shared_manifests.read(project, candidate, name, project.choices.image)
     if not candidate or not found:
         if path := project.choices.manifests:
-            why = "has no Deployment or StatefulSet whose image may be the application's"
-            raise InvalidInput(f"{path} {why}; name other files, or leave them out by --manifests none")
+            raise InvalidInput(f"{path} has no Deployment or StatefulSet; {rendered.OTHER_FILES}")
         return None
     project.choices = replace(project.choices, manifests=candidate.path)  # a command for a subfolder needs it
     builds.require_a_program(project, found.own_images)
@@ -129,8 +128,6 @@ def _objects(draft: Draft, found: Rendered) -> None:
     draft.ours = {setting.KEY: key, **draft.ours}
     if len({each.name for each in found.production if each.kind in pods.LASTING and found.is_ours(each)}) > 1:
         key["main"] = found.main.name
-        if not draft.project.choices.main:
-            draft.guess((*setting.PATH, "main"), "the main Deployment", f"{found.main.name} seems to get the requests")
     omitted = _refused(draft, found)
     for each in omitted:
         _replace(draft, each, found)
@@ -156,15 +153,17 @@ def _kept(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Fou
     choices = draft.project.choices
     names = {each.name for each in workloads} - {found.main.name}
     for name in {*choices.keep, *choices.skip} - names:
-        raise InvalidInput(f"there is no further workload `{name}`; {did_you_mean(name, names) or 'leave it out'}")
+        hint = did_you_mean(name, names) or "for a service of a compose file, add --manifests none"
+        raise InvalidInput(f"{choices.manifests} has no further workload `{name}`; {hint}")
     wanted = [each for each in workloads if each.name not in choices.skip]
     others = [each for each in wanted if not (found.is_ours(each) or bundled.server_in(each))]
     apart = _of_other_services(draft, found, others)
     wanted = [each for each in wanted if each not in apart]
     servers = bundled.replace_servers(draft, found, wanted, is_shared=bool(apart))
-    for each in [each for each in others if each not in apart]:
+    kept = [each for each in wanted if each not in servers]
+    for each in [each for each in kept if not found.is_ours(each)]:
         draft.note(each.file, each.title, "runs its published image", "its name under `omit` leaves it out")
-    return [each for each in wanted if each not in servers]
+    return kept
 
 
 def _of_other_services(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Found]:

@@ -46,6 +46,9 @@ def rival_stages(file: parsing.File) -> list[str]:
     while parent := bases[-1].parent:
         bases.append(parent)
 
+    def has_command(each: parsing.Stage) -> bool:
+        return any(step.word == "CMD" for step in each.instructions)
+
     def may_run(each: parsing.Stage) -> bool:
         starts = any(step.word in ("CMD", "ENTRYPOINT") for step in each.instructions)
         is_for_production = bool(stage([each.name]))
@@ -55,7 +58,8 @@ def rival_stages(file: parsing.File) -> list[str]:
         if each is last:
             return True
         stands_in_for_last = starts and is_for_developers(last.name)
-        return each in bases and (is_for_production or stands_in_for_last)
+        has_another_command = has_command(each) and has_command(last)
+        return each in bases and (is_for_production or stands_in_for_last or has_another_command)
 
     return [each.name for each in file.stages if may_run(each) and not is_for_developers(each.name)]
 

@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.manifest_files import Candidate, environment
 
 NAMESPACE = "slipway"
+OTHER_FILES = "name other files by --manifests PATH, or leave them out by --manifests none"
 Program = tuple[Found, Mapping[str, Any]]
 """A Deployment or a StatefulSet, and a container of it."""
 
@@ -103,7 +104,8 @@ def place(found: Found | Finding, tool: Tool) -> str:
 def may_run_ours(project: Project, candidate: Candidate, release: str) -> bool:
     """Files that can't be rendered may."""
     with suppress(Refused):
-        return bool(_programs(rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)))
+        production = rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)
+        return any(map(_may_be_ours, _programs(production)))
     return True
 
 
@@ -116,10 +118,8 @@ def read(project: Project, candidate: Candidate, name: str, release: str, image:
         production = rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)
     except Refused as error:
         raise _unrendered(project, candidate, error.findings[:10]) from None
-    if not (programs := _programs(production)):
+    if not (programs := _possible(project, _programs(production), image)):
         return None
-    if image:
-        programs = _chosen(programs, "--image", pods.repository(image) or image, _repository)
     if project.choices.main:
         programs = _chosen(programs, "--main", project.choices.main, lambda program: program[0].name)
     rivals = _likeliest(project, programs, production.objects, name)
@@ -132,6 +132,21 @@ def read(project: Project, candidate: Candidate, name: str, release: str, image:
     sources = {variant: source for variant, (source, _) in variants.items()}
     renderings = {variant: result for variant, (_, result) in variants.items()}
     return Rendered(sources, renderings, production.objects, *rivals[0], release, rivals)
+
+
+def _possible(project: Project, programs: Sequence[Program], image: str) -> list[Program]:
+    """Return those that may be the application's. A team may also build its own version of a known server."""
+    for workload, container in [each for each in programs if not _repository(each)]:
+        what = f"{workload.file}: {workload.title} has the image `{container['image']}`, which is no name"
+        raise InvalidInput(f"{what}. Write its repository there, {OTHER_FILES}")
+    if image and programs:
+        return _chosen(programs, "--image", pods.repository(image) or image, _repository)
+    own = list(filter(_may_be_ours, programs))
+    if programs and not own and project.choices.manifests:
+        by_command = {project.command(image=_repository(each)): each for each in programs}
+        doubt = "the manifests run only known servers and tools; --manifests none leaves them out"
+        return [project.choose(doubt, by_command, is_sure=False)]
+    return own
 
 
 def require_one_program(project: Project, found: Rendered) -> None:
@@ -147,7 +162,7 @@ def _unrendered(project: Project, candidate: Candidate, findings: Sequence[Findi
     """A hint about `values` names score.yaml, which does not exist yet."""
     hints = {each: f"; {each.hint}" for each in findings if each.hint and "`values`" not in each.hint}
     lines = [f"{each.file}: {each.message}{hints.get(each, '')}" for each in findings]
-    lines.append("Correct that, name other files by --manifests PATH, or leave them out by --manifests none")
+    lines.append(f"Correct that, {OTHER_FILES}")
     if candidate.usual.tool is Tool.HELM and not hints:
         lines.append("If a value is missing, set it in a new file. A stand-in will do for your image or a Secret. Run:")
         lines.append(f"  {project.command(manifests=candidate.path, values=[*candidate.production.values, 'FILE'])}")
@@ -190,10 +205,9 @@ def repositories(workload: Found) -> list[str]:
 
 
 def _programs(production: Rendering) -> list[Program]:
-    """Return the containers that may be the application's."""
     workloads = [found for found in production.objects if found.kind in pods.LASTING]
     pairs = [(found, container) for found in workloads for container in items(pods.spec(found), "containers")]
-    return [pair for pair in pairs if _may_be_ours(pair[1])]
+    return [pair for pair in pairs if all(isinstance(pair[1].get(key), str) for key in ("name", "image"))]
 
 
 def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[Found], name: str) -> list[Program]:
@@ -225,8 +239,5 @@ def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[
     )
 
 
-def _may_be_ours(container: Mapping[str, Any]) -> bool:
-    image = container.get("image")
-    if not isinstance(image, str) or not isinstance(container.get("name"), str) or not pods.repository(image):
-        return False
-    return images.known(image).kind not in (images.RESOURCE, images.SERVER, images.TOOL)
+def _may_be_ours(program: Program) -> bool:
+    return images.known(program[1]["image"]).kind not in (images.RESOURCE, images.SERVER, images.TOOL)

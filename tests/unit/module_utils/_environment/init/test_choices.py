@@ -20,6 +20,8 @@ PYTHON = {"requirements.txt": "flask==3\n", "app.py": "app = Flask(__name__)\n"}
 CHART = {"chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "chart/values.yaml": "open: true\n"}
 CHART |= {"chart/templates/all.yaml": text(deployment(), service()), "Dockerfile": DOCKERFILE}
 BASE = {"k8s/base/app.yaml": text(deployment()), "k8s/base/kustomization.yaml": "resources: [app.yaml]\n"}
+KANIKO = "executor --dockerfile ${CI_PROJECT_DIR}/Dockerfile --target web --destination $CI_REGISTRY_IMAGE"
+TWO_COMMANDS = "-f a.yaml -f b.yaml\nhelm upgrade shop $CHART --values=a.yaml,$TOP/c.yaml"
 TWO_PROGRAMS = f"{DOCKERFILE.replace('slim', 'slim AS web')}{DOCKERFILE.replace('slim', 'slim AS jobs')}"
 
 
@@ -95,6 +97,8 @@ def test_a_recipe_replaces_no_dockerfile_in_silence(tmp_path):
     [
         (TWO_PROGRAMS, {}, ["web", "jobs"]),
         (TWO_PROGRAMS, pipeline(target="web"), ["web"]),
+        (TWO_PROGRAMS, {".gitlab-ci.yml": {"image": {"script": [KANIKO]}}}, ["web"]),
+        (f"{DOCKERFILE.replace('slim', 'slim AS web')}FROM web AS jobs\nCMD rq worker\n", {}, ["web", "jobs"]),
         (TWO_PROGRAMS.replace("\nFROM", "\nFROM web AS all\nFROM"), {}, ["web", "all", "jobs"]),
         (f"{DOCKERFILE.replace('slim', 'slim AS app')}FROM app AS test\nCMD pytest\n", {}, ["app"]),
         (f"FROM elixir AS release\n{DOCKERFILE.replace('slim', 'slim AS app')}COPY --from=release /a /a\n", {}, [None]),
@@ -170,6 +174,7 @@ def test_manifests_count_in_any_style_and_others_are_named(tmp_path):
         (["env/production.yaml", "chart/ci/values.yaml"], "", ["env/production.yaml"]),
         (["chart/prod-eu.yaml", "chart/prod-us.yaml"], "", ["chart/prod-eu.yaml", "chart/prod-us.yaml", "chart"]),
         (["chart/live.yaml"], "", ["chart/live.yaml", "chart"]),
+        (["a.yaml", "b.yaml", "c.yaml"], TWO_COMMANDS, ["a.yaml, b.yaml", "a.yaml, c.yaml", "chart"]),
         (["chart/a.yaml", "chart/prod.yaml"], "-f chart/a.yaml -f chart/prod.yaml", ["chart/a.yaml, chart/prod.yaml"]),
     ],
 )
@@ -304,3 +309,77 @@ def test_a_workload_that_the_team_builds_runs_no_published_image_unasked(tmp_pat
     assert app.score()["metadata"]["slipway"]["manifests"]["omit"] == ["Deployment/api"]
     app.said = app.said.replace("--keep NAME", "--keep api")
     assert "omit" not in repeated(app, "--keep")["metadata"]["slipway"]["manifests"]
+
+
+def applying(job):
+    return {"jobs": {job: {"steps": [{"run": "kubectl apply -f one"}]}}}
+
+
+@pytest.mark.parametrize(
+    ("evidence", "expected"),
+    [
+        ({".github/workflows/ci.yml": applying("ship")}, ["one"]),
+        ({".github/workflows/ci.yml": applying("e2e")}, ["one", "two"]),
+        ({".github/workflows/test.yml": applying("all")}, ["one", "two"]),
+        ({"check.sh": "helm lint one"}, ["one", "two"]),
+        ({"argo/a.yaml": text(thing("Application", "a", spec={"source": {"repoURL": "a", "path": "two"}}))}, ["two"]),
+    ],
+)
+def test_only_a_deployment_that_is_no_test_is_evidence(tmp_path, evidence, expected):
+    files = {f"{folder}/all.yaml": text(deployment()) for folder in ("one", "two")} | {"Dockerfile": DOCKERFILE}
+    assert [result["manifests"]["files"] for result in outcomes(tmp_path, files | evidence)] == expected
+
+
+def test_fixtures_are_not_named_but_an_environment_for_tests_is(tmp_path):
+    others = dict.fromkeys(["tests/a/b.yaml", "lib/testdata/c.yaml", "k8s/test/d.yaml"], text(deployment()))
+    (result,) = outcomes(tmp_path, SHOP | others | {"Dockerfile": DOCKERFILE})
+    assert [path in result["said"] for path in ("tests/a", "lib/testdata", "k8s/test")] == [False, False, True]
+
+
+def test_a_placeholder_for_the_image_is_named_with_its_file(tmp_path):
+    files = {"k8s/all.yaml": text(deployment(container={"image": "${IMAGE}:${TAG}"})), "Dockerfile": DOCKERFILE}
+    app = Application.of(tmp_path, files).init()
+    assert (app.status, "k8s/all.yaml: Deployment/shop has the image `${IMAGE}:${TAG}`" in app.said) == (2, True)
+    assert app.init("--manifests", "none").score()
+
+
+@pytest.mark.parametrize("image", ["ghcr.io/acme/keycloak", "ghcr.io/acme/postgres"])
+def test_a_team_may_build_its_own_version_of_a_known_server(tmp_path, image):
+    files = {"k8s/all.yaml": text(deployment(container={"image": image})), "Dockerfile": DOCKERFILE}
+    app = Application.of(tmp_path, files).init("--manifests", "k8s")
+    score = app.init(*shlex.split(app.said.splitlines()[-1])[3:]).score()
+    assert score["metadata"]["slipway"]["manifests"] == {"files": "k8s", "image": image}
+
+
+@pytest.mark.parametrize(
+    ("variable", "is_asked"),
+    [
+        (from_the_secret("DATABASE_URL"), True),
+        ({"name": "PGHOST", "value": "db.acme.com"}, True),
+        ({"name": "DATABASE_URL", "value": "sqlite:////data/a.db"}, False),
+    ],
+)
+def test_a_start_that_migrates_a_database_outside_is_a_question(tmp_path, variable, is_asked):
+    main = deployment(container={"command": ["./start.sh"], "env": [variable]})
+    files = {"Dockerfile": DOCKERFILE, "k8s/all.yaml": text(main), "start.sh": "alembic upgrade head\ngunicorn a"}
+    assert ("`alembic upgrade head` at its start" in Application.of(tmp_path, files).init().said) == is_asked
+
+
+def test_a_workload_is_kept_without_a_further_option(tmp_path):
+    app = with_a_server(tmp_path)
+    (tmp_path / "shop/score.yaml").unlink()
+    assert "db" not in app.init("--keep", "store").score().get("resources", {})
+    assert "Deployment/store: runs its published image" in app.said
+
+
+@pytest.mark.parametrize(("primary", "resources"), [("store", ["db"]), ("elsewhere", ["db", "second"])])
+def test_only_a_replica_shares_the_resource_of_another_server(tmp_path, primary, resources):
+    second = deployment("second", {"image": "postgres:17", "env": [{"name": "PRIMARY_HOST", "value": primary}]})
+    assert list(with_a_server(tmp_path, second, service("second")).score()["resources"]) == resources
+
+
+def test_a_written_password_of_a_kept_server_needs_no_edit(tmp_path):
+    main = deployment(container={"env": [{"name": "MONGO_URL", "value": "mongodb://root:Xk29vmQp71@store/a"}]})
+    server = deployment("store", {"image": "mongo:7", "env": [{"name": "ROOT_PASSWORD", "value": "Xk29vmQp71"}]})
+    app = Application.of(tmp_path, {"Dockerfile": DOCKERFILE, "k8s/all.yaml": text(main, server, service("store"))})
+    assert sorted(app.init().score()["metadata"]["slipway"]["secrets"]) == ["MONGO_URL", "ROOT_PASSWORD"]
