@@ -138,7 +138,6 @@ def _translate(project: Project, choices: Choices) -> list[Draft]:
 
 
 def _make_safe(group: Group) -> None:
-    production.name_litefs(group.draft)
     losses.withhold(group.draft)
     production.describe(group.draft)
     exposure.ask_about_headers(group.draft)
@@ -312,7 +311,7 @@ def _build_of(project: Project, each: Data, found: compose.Application, name: st
         name,
         project.folder.root.name,
         recipes.module(source).partition(".")[0],
-        recipes.package(source).get("name"),
+        source.package().get("name"),
     )
     can_build = source.language or source.first(*building.NAMES)
     if images.name_of(image) not in names or images.known(image).kind or not can_build:

@@ -21,14 +21,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     passwords,
     preferred,
     recipes,
-    scripts,
+    steps,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, TARGET_PORT, Data, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import REPEAT, SLIPWAY, TARGET_PORT, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, ignore, secrets
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, ignore, parsing, secrets
 
 NAMES = ("Containerfile", "Dockerfile", "dockerfile")
 _INTERPRETED = ("Python", "Node", "Ruby", "PHP")
@@ -49,13 +49,13 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
     file = named or folder.first(build["context"], *(NAMES[:1] if draft.project.choices.dockerfile == NONE else NAMES))
     arguments = _arguments(draft, build.get("args", {}))
     if file:
-        stages = dockerfile.stages(folder.text(file), file, arguments)
+        stages = [stage.name for stage in parsing.parse(folder.text(file), file, arguments).stages]
         chosen = draft.project.choices.stage if draft.project.choices.stage.lower() in stages else ""
         build = build | {"target": chosen or build.get("target") or _target(draft, file, stages)}
         draft.project.used.add(file)
         draft.image = dockerfile.read(folder.text(file), file, build["target"], arguments)
         _settings(draft, build, file, arguments)
-        _ask_about_image(draft, file, build["target"], stages)
+        _ask_about_image(draft, file, build["target"] or stages[-1], stages)
         _name_missing(draft, file)
     elif text := build.get("dockerfile_inline") or _recipe(draft, service, web):
         draft.image = dockerfile.read(text, "Containerfile", "", arguments)
@@ -88,23 +88,23 @@ def _target(draft: Draft, file: str, stages: Sequence[str]) -> str:
     return target
 
 
-def _ask_about_image(draft: Draft, file: str, target: str, stages: Sequence[str]) -> None:
+def _ask_about_image(draft: Draft, file: str, stage: str, stages: Sequence[str]) -> None:
     """Ask, because the commands of the compose file may fit only the image that it names."""
-    folder, name, stage = draft.project.folder, posixpath.basename(file), target or stages[-1]
-    others = (*preferred.DOCKERFILES, *(NAMES if preferred.is_for_development(name) else ()))
-    better = "" if "prod" in name else folder.first(posixpath.dirname(file) or ".", *others)
-    better = better or preferred.twin_of_dockerfile(folder, draft.source.below, file)
-    if preferred.is_for_development(f"{name} {stage}") or (better and "prod" not in stage):
-        built = f"the stage {stage} of {file}" if stage else file
-        evidence = f"{built} seems to be for development" + (f", and there is {better}" if better else "")
-        answers = [Answer("Another one", do="name it as `containerfile` or `target` under metadata.slipway.build")]
-        if better:
-            again = f"remove score.yaml, and repeat init with --dockerfile {shlex.quote(better)}"
-            answers.insert(0, Answer(better, do=again))
-        if (other := preferred.stage(stages)) not in ("", stage):
-            do = "check that the container's command fits it"
-            answers.insert(0, Answer(f"The stage {other}", lines((*SLIPWAY, "build", "target"), other), do))
-        draft.question(Topic.DEBUG, "Which image should run in production?", evidence, *answers, Answer("This one"))
+    folder, path = draft.project.folder, posixpath.relpath(f"/{file}", f"/{draft.source.below}")
+    better = "" if "prod" in f"{path} {stage}" else folder.first(posixpath.dirname(file) or ".", *preferred.DOCKERFILES)
+    others = [each for each in folder.dockerfiles if each != file and not preferred.is_for_development(each)]
+    named = path if others else posixpath.basename(path)  # the only Dockerfile may lie in a folder such as dev
+    if not better and not preferred.is_for_development(f"{named} {stage}"):
+        return
+    built = f"the stage {stage} of {file}" if stage else file
+    evidence = f"{built} seems to be for development" + (f", and there is {better}" if better else "")
+    others.sort(key=lambda each: "prod" not in each)
+    answers = [Answer(each, do=f"{REPEAT} --dockerfile {shlex.quote(each)}") for each in others[:4]]
+    if (other := preferred.stage(stages)) not in ("", stage):
+        do = "check that the container's command fits it"
+        answers.insert(0, Answer(f"The stage {other}", lines((*SLIPWAY, "build", "target"), other), do))
+    answers.append(Answer("Another one", do="name it as `containerfile` or `target` under metadata.slipway.build"))
+    draft.question(Topic.DEBUG, "Which image should run in production?", evidence, *answers, Answer("This one"))
 
 
 def _name_missing(draft: Draft, file: str) -> None:
@@ -156,18 +156,16 @@ def _arguments(draft: Draft, given: Data) -> dict[str, str]:
 
 def _check_context(draft: Draft, file: str) -> None:
     folder = draft.project.folder
-    if draft.source.first(".env") and not any(name.endswith("ignore") for name in draft.files):
-        by_git = re.search(r"(?m)^[/*]*\.env\*?\s", draft.source.text(".gitignore") + "\n") and draft.source.first(
-            ".git",
-        )
-        if not by_git and not ignore.ignored(ignore.read(folder.path(draft.source.below)), ".env"):
-            draft.ask("", file, "may get into the image, with its passwords", "the line .env in .dockerignore")
+    has_new_rules = any(name.endswith("ignore") for name in draft.files)
+    may_be_copied = folder.is_shipped(file) and not has_new_rules
+    if may_be_copied and not ignore.ignored(ignore.read(folder.path(draft.source.below)), ".env"):
+        draft.ask("", file, "may get into the image, with its passwords", "the line .env in .dockerignore")
 
 
 def sync(draft: Draft) -> None:
     """Name the folders that the program reads as they are copied, so that `watch` needs no build for them."""
     source, folder = draft.source, draft.project.folder
-    is_compiled = "build" in recipes.scripts(source) or (source.language == "Node" and source.needs("typescript"))
+    is_compiled = "build" in source.scripts() or (source.language == "Node" and source.needs("typescript"))
     if source.language not in _INTERPRETED or is_compiled or images.known(draft.image.base).kind == images.PROXY:
         return
     mounted = [*draft.ours.get("writable", {}), *draft.container.get("volumes", {}), *draft.container.get("files", {})]
@@ -269,7 +267,7 @@ def _unnamed(draft: Draft, service: Data, command: Sequence[str], said: int) -> 
         return [(said, "TCP")] if said else of_image
     if "PORT" in draft.source.asks_for or "PORT" in " ".join(command):
         return [(recipes.PORT, "TCP")]
-    in_script = commands.port(scripts.reached(draft, command)[-1:])
+    in_script = commands.port(steps.reached(draft, command)[-1:])
     likely = in_script or images.known(draft.image.base).port or commands.usual_port(command) or draft.source.port
     draft.guess(TARGET_PORT, "the port", f"neither EXPOSE nor the command names it; {likely or recipes.PORT} is likely")
     return [(likely or recipes.PORT, "TCP")]

@@ -15,12 +15,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import automation, building, dockerfile, images, preferred
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project, is_for_developers, label
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import DOCKERFILE, Folder, is_aside, joined
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, is_aside, joined
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 
 _NAMES = (*preferred.DOCKERFILES, *building.NAMES)
-_FROM = re.compile(r"(?im)^\s*FROM (?!\S+ import)")
 _READS_ITS_CONTEXT = re.compile(r"(?im)^\s*(?:COPY|ADD)\b(?!.*--from)|--mount=type=bind")
 _TARGET = re.compile(r"""\btarget["']?[:= ]+["']?([\w.-]+)""")
 
@@ -47,28 +46,20 @@ def require_a_program(project: Project, own_images: Sequence[str]) -> None:
         project.choose(doubt, {_command(project, file, own_images): file for file in files}, is_sure=False)
 
 
-def has_one(project: Project, image: str) -> bool:
-    return bool(_meant(project, image))
-
-
 def name_unused(project: Project, matters: bool) -> None:
-    unused = [file for file in _dockerfiles(project.folder) if file not in project.used]
+    unused = [file for file in project.folder.dockerfiles if file not in project.used]
     project.pass_over(unused, "is not built", "--dockerfile FILE", matters)
-
-
-def _dockerfiles(folder: Folder) -> list[str]:
-    return [file for file in folder.of_operations if DOCKERFILE.fullmatch(file) and _FROM.search(folder.glance(file))]
 
 
 def _candidates(folder: Folder) -> list[str]:
     """The image of an application gets files of the repository. That of a devcontainer is for an editor."""
-    files = [file for file in _dockerfiles(folder) if not is_aside(file) and ".devcontainer" not in file]
+    files = [file for file in folder.dockerfiles if not is_aside(file) and ".devcontainer" not in file]
     files = [file for file in files if not is_for_developers(posixpath.basename(file))]
     return [file for file in files if _READS_ITS_CONTEXT.search(folder.glance(file))]
 
 
 def _dockerfile(project: Project, image: str, others: Sequence[str]) -> str:
-    folder, meant = project.folder, _meant(project, image, usual(project))
+    folder, meant = project.folder, meant_for(project, image, usual(project))
     files = meant or [file for file in _candidates(folder) if _context(folder, file) == "."]
     if not files:
         return ""
@@ -77,14 +68,14 @@ def _dockerfile(project: Project, image: str, others: Sequence[str]) -> str:
     doubt = f"the build of {image} is in doubt, or lies in a subfolder; --dockerfile {NONE} takes none of these"
     file = project.choose(doubt, {_command(project, each, [image, *others]): each for each in files}, is_sure)
     for other in others:
-        for own in [each for each in _meant(project, other) if each != file and _context(folder, each) == "."]:
+        for own in [each for each in meant_for(project, other) if each != file and _context(folder, each) == "."]:
             way = "a copy of score.yaml with its own name, build.containerfile, image and omit, as a further `source`"
             project.notes.append(Note("", own, f"is not built, but seems to build {other}", way, matters=True))
             project.used.add(own)
     return file
 
 
-def _meant(project: Project, image: str, default: str = "") -> list[str]:
+def meant_for(project: Project, image: str, default: str = "") -> list[str]:
     """Return the Dockerfiles that the team's own files tie to an image. Only a pushed build outranks ``default``."""
     files, built = _candidates(project.folder), automation.builds(project.folder)
     naming = [(file, passage) for file, passage in built if file in files and images.is_named_in(image, passage)]
@@ -123,7 +114,7 @@ def _command(project: Project, file: str, own_images: Sequence[str]) -> str:
     def moved(path: str) -> str:
         return path if path in ("", NONE) else os.path.relpath(root / path, root / context)
 
-    tied = [image for image in own_images if _meant(project, image) == [file]]
+    tied = [image for image in own_images if meant_for(project, image) == [file]]
     choices = replace(choices, manifests=moved(choices.manifests), values=list(map(moved, choices.values)))
     if posixpath.basename(file) not in _NAMES:
         choices = replace(choices, dockerfile=posixpath.basename(file))

@@ -177,7 +177,7 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
         host = connections.host_of(value)
         is_of_the_files = host.startswith(own_hosts) and ".svc" in host
         if name not in draft.variables and host and not is_of_the_files:
-            variables.name_outside_host(draft, name, value)
+            variables.address(draft, name, value)
 
 
 def _is_refused(name: str, value: str) -> bool:

@@ -7,14 +7,12 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator, Sequence
-from functools import cache
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, passwords
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
 
 _SETTINGS = re.compile(
@@ -51,7 +49,7 @@ def settings(draft: Draft) -> dict[str, str]:
     context = source.folder.path(source.below)
     rules = ignore.parse(written.split("\n")) if written else ignore.read(context, containerfile)
     files = [file for file in files if _is_copied(draft, file) and not ignore.ignored(rules, file)]
-    return {file: source.text(file) for file in files if not _is_ignored_by_git(source, file)}
+    return {file: source.text(file) for file in files if source.folder.is_shipped(joined(source.below, file))}
 
 
 def _is_copied(draft: Draft, file: str) -> bool:
@@ -63,19 +61,6 @@ def _is_copied(draft: Draft, file: str) -> bool:
     if draft.source.language == "Go" or images.known(draft.image.base).kind == images.PROXY:
         return any(re.search(rf"/{re.escape(step)}/?\s", passed) for step in file.split("/"))
     return bool(passed) and (draft.source.language != "Java" or "/resources/" in file)
-
-
-def _is_ignored_by_git(source: Source, file: str) -> bool:
-    """A build leaves such files out. Source: gitignore(5)."""
-    steps = joined(source.below, file).split("/")
-    texts = [source.folder.glance(joined(".", *steps[:depth], ".gitignore")) for depth in range(len(steps))]
-    return any(ignore.ignored(_rules_of_git(text), "/".join(steps[depth:])) for depth, text in enumerate(texts))
-
-
-@cache
-def _rules_of_git(text: str) -> tuple[ignore.Rule, ...]:
-    """A pattern without a slash before its end fits at any depth."""
-    return ignore.parse([re.sub(r"\A(!?)(?=[^#!/\s][^/]*/?\s*\Z)", r"\1**/", line) for line in text.split("\n")])
 
 
 def lines_in_force(draft: Draft, file: str, text: str) -> Iterator[Word]:

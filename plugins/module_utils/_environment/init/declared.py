@@ -88,11 +88,6 @@ class Declared:
         self.questions.append(Question(Topic.PROCESSES, text, unmarked(evidence), answers))
 
 
-def below(parents: str, names: str) -> str:
-    """Return the keys for a reason: each name below each parent."""
-    return "".join(f"{parent}.{name} " for parent in parents.split() for name in names.split())
-
-
 def unknown(name: str) -> str:
     """Return the value of a variable that no file has."""
     return mark(re.sub(r"\W", "_", name))

@@ -80,11 +80,6 @@ def read(text: str, file: str, target: str, arguments: dict[str, str]) -> Image:
     return image
 
 
-def stages(text: str, file: str, arguments: dict[str, str]) -> list[str]:
-    """Return the name of each stage; "" for one without."""
-    return [stage.name for stage in parsing.parse(text, file, arguments).stages]
-
-
 def copied_by(stage: parsing.Stage) -> list[str]:
     """Return the paths of the context that a stage copies."""
     return [path for step in stage.instructions for path in _copies([step])]

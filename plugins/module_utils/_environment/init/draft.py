@@ -24,8 +24,7 @@ Data = dict[str, Any]
 _Meant = TypeVar("_Meant")
 CONTAINER = ("containers", "web")
 SLIPWAY = ("metadata", "slipway")
-ROUTE = {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}}
-_REPEAT = "remove score.yaml, and repeat init with"
+REPEAT = "remove score.yaml, and repeat init with"
 TARGET_PORT = ("service", "ports", "http")
 _OF_DEVELOPERS = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|test|tests|testing|ci|e2e)(?![a-z])")
 _OURS = ("dns", "web", "env", "login")
@@ -39,6 +38,10 @@ def label(text: str, most: int = 30) -> str:
 
 def is_for_developers(name: str) -> bool:
     return bool(_OF_DEVELOPERS.search(name))
+
+
+def route_to(port: str) -> Data:
+    return {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": port}}}
 
 
 def lines(at: tuple[str, ...], value: Any) -> Data:
@@ -118,10 +121,10 @@ class Project:
     def for_workloads(self, option: str, *names: str) -> str:
         """Return the advice to keep or skip them."""
         listed = ",".join(dict.fromkeys([*getattr(self.choices, option), *names]))
-        return f"{_REPEAT} --manifests {shlex.quote(self.choices.manifests)} --{option} {listed}"
+        return f"{REPEAT} --manifests {shlex.quote(self.choices.manifests)} --{option} {listed}"
 
     def pass_over(self, paths: Sequence[str], why: str, option: str, matters: bool = True) -> None:
-        self.notes += [Note("", path, why, f"to use it, {_REPEAT} {option}", matters) for path in paths]
+        self.notes += [Note("", path, why, f"to use it, {REPEAT} {option}", matters) for path in paths]
 
 
 @dataclass(eq=False)

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.q
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, images, preferred, proxies
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import PRIMARY
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import ROUTE, SLIPWAY, Data, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Data, Draft, lines, route_to
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
@@ -33,8 +33,8 @@ _LOGIN_BY_HEADER = re.compile(
 )
 _NAME_HEADER = re.compile(r"(?i)(?:HTTP_|X-)?(?:[\w-]*[_-])?(?:user(?:name)?|email)")
 _LOGIN = Answer("Only people with the company's login (needs slipway_login)", lines((*SLIPWAY, "login"), []))
-NOBODY = Answer("No", do="remove the resources of the types dns and route")
-_ANYONE = Answer("Yes; the program checks logins itself, or needs none")
+_NOBODY = Answer("No", do="remove the resources of the types dns and route, and change each variable that names them")
+_QUESTION = "May anyone on the internet reach {}?"
 
 
 @dataclass(frozen=True)
@@ -51,7 +51,8 @@ class Proxy:
 
     def passes_to(self, name: str, service: Data) -> bool:
         """Its settings tell, or the labels that it reads. Without both, `depends_on` does."""
-        if re.search(r"routers\.[\w${}-]+\.rule|frontend\.rule|VIRTUAL_HOST", _tags(service)):
+        tags = [*proxies.labels(service), *service.get("environment", {})]
+        if re.search(r"routers\.[\w${}-]+\.rule|frontend\.rule|VIRTUAL_HOST", repr(tags)):
             return True
         if any(self.texts.values()):
             named = re.compile(rf"(?://|\s){re.escape(name)}(?::[\d$]|[;/])")
@@ -81,11 +82,6 @@ def _unread_folders(service: Data, texts: dict[str, str]) -> Iterator[str]:
         is_read = source and any(f"{file}/".startswith(f"{source}/") or source == "." for file in texts)
         if _FOLDER_OF_SETTINGS.fullmatch(item.get("target", "")) and not is_read:
             yield item["target"]
-
-
-def _tags(service: Data) -> str:
-    labels = [service.get("labels"), (service.get("deploy") or {}).get("labels")]
-    return repr([*labels, list(service.get("environment", {}))])
 
 
 def is_sideline(name: str, service: Data) -> bool:
@@ -178,9 +174,10 @@ def _close(group: Group, is_likely: bool) -> None:
         draft.note(where, group.name, "gets no route, because it is not the application's front", line)
 
 
-def offer_route(draft: Draft, evidence: str) -> None:
-    answers = Answer("No, only other services call it"), Answer("Yes, anyone may", {"resources": ROUTE})
-    draft.question(Topic.EXPOSURE, question(draft), evidence, *answers)
+def offer_route(draft: Draft, evidence: str, port: str = "http", waiver: Data | None = None) -> None:
+    route = {"resources": route_to(port), **(waiver or {})}
+    answers = Answer("No, only other services call it"), Answer("Yes, anyone may", route)
+    draft.question(Topic.EXPOSURE, _QUESTION.format(draft.name), evidence, *answers)
 
 
 def _ask_who(front: Group, removed: Sequence[Proxy], has_rivals: bool) -> None:
@@ -200,15 +197,13 @@ def _ask_who(front: Group, removed: Sequence[Proxy], has_rivals: bool) -> None:
         ask_if_public(draft, reasons)
 
 
-def question(draft: Draft) -> str:
-    return f"May anyone on the internet reach {draft.name}?"
-
-
-def ask_if_public(draft: Draft, reasons: Sequence[str], may_log_in: bool = True) -> None:
+def ask_if_public(draft: Draft, reasons: Sequence[str], waiver: Data | None = None) -> None:
+    """``waiver``: the lines that the team's own manifests need for an open route. These can have no login."""
     evidence = unmarked("; ".join(list(dict.fromkeys(reasons))[:4])) + "; the route is open to all"
     rebuilt = Answer("Only some people, or only some paths", do="check that in the program, or give the route a `path`")
-    answers = [_ANYONE, *([_LOGIN] if may_log_in else []), rebuilt, NOBODY]
-    draft.question(Topic.EXPOSURE, question(draft), evidence, *answers)
+    anyone = Answer("Yes; the program checks logins itself, or needs none", waiver or {})
+    answers = [anyone, *([_LOGIN] if waiver is None else []), rebuilt, _NOBODY]
+    draft.question(Topic.EXPOSURE, _QUESTION.format(draft.name), evidence, *answers)
 
 
 def ask_about_headers(draft: Draft) -> None:

@@ -8,11 +8,11 @@ import re
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, declared, toml_file
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared, below
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.entry import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, joined
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.keys import Reason
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.keys import Reason, below
 
 NAME = "fly.toml"
 _PORT = 8080

@@ -27,6 +27,7 @@ _FOREIGN = ("node_modules", "vendor", "venv", "target", "__pycache__")
 OF_TESTS = ("test", "tests", "testdata", "spec")
 _ASIDE = (*OF_TESTS, "docs", "examples")
 DOCKERFILE = re.compile(r"(?i)(?:.*[./_-])?(?:docker|container)file(?:[._-](?![^/]*(?:ignore|\.md)\Z)[^/]+)?")
+_FROM = re.compile(r"(?im)^\s*FROM (?!\S+ import)")
 _OF_OPERATIONS = re.compile(rf"{DOCKERFILE.pattern}|[^.]+|.*\.(?:ya?ml(?:\.\w+)?|json|sh)")
 
 
@@ -127,6 +128,10 @@ class Folder:
         found = self._walk(lambda name: name.lstrip(".") not in (*_FOREIGN, "git"))
         fitting = (file for file in found if _OF_OPERATIONS.fullmatch(posixpath.basename(file)))
         return list(islice(filter(self.is_shipped, fitting), SOURCE_FILES.most))
+
+    @cached_property
+    def dockerfiles(self) -> list[str]:
+        return [file for file in self.of_operations if DOCKERFILE.fullmatch(file) and _FROM.search(self.glance(file))]
 
     def is_shipped(self, file: str) -> bool:
         """Tell whether a file exists, and git does not ignore it."""

@@ -6,13 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import networks
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import ingress_rules, pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.ingress_rules import Rule
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import exposure
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import ROUTE, Data, Draft, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Data, Draft, label, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.rendered import Rendered
 
 
@@ -33,7 +32,7 @@ def ports(draft: Draft, rendered: Rendered) -> None:
 
 
 def describe(draft: Draft, rendered: Rendered) -> None:
-    """Write the routes of production. They hold in each environment, so the conditions of all variants count."""
+    """Write the routes of production. They hold in each environment."""
     ours = {found.name for found in rendered.services}
     in_production = ingress_rules.all_rules(rendered.production)
     own = [rule for rule in in_production if rule.service in ours]
@@ -42,12 +41,34 @@ def describe(draft: Draft, rendered: Rendered) -> None:
             _add_route(draft, rule, rendered)
     _share_the_host(draft, own, [rule for rule in in_production if rule.service in rendered.sibling_services])
     _name_dead_ends(draft, rendered)
-    reasons = [*_doubts_of_entrances(rendered), *_doubts_of_paths(rendered, own), *_doubts_of_services(rendered)]
-    if "dns" in draft.resources:
-        if reasons:
-            exposure.ask_if_public(draft, reasons, may_log_in=False)
-    elif draft.ports:
-        _offer(draft, reasons or ["the files for production have no Ingress that leads to it"])
+
+
+def ask_who(draft: Draft, rendered: Rendered, dropped: Sequence[Finding]) -> None:
+    """``dropped``: the guards that the first check misses. The answer that anyone may come must waive them."""
+    lost = [f"{each.file}: {each.subject} {each.message}" for each in dropped]
+    reasons = list(dict.fromkeys([*lost, *_doubts(rendered)]))
+    guards = sorted({name for each in dropped for name in each.waivable})
+    waiver = lines((*SLIPWAY, "waivers", DROPPED_GUARD.name), guards) if guards else {}
+    if "dns" not in draft.resources and draft.ports:
+        evidence = "; ".join(reasons[:4]) or "the files for production have no Ingress that leads to it"
+        exposure.offer_route(draft, f"{evidence}; so it has no route yet", next(iter(draft.ports)), waiver)
+    elif draft.ports and reasons:
+        exposure.ask_if_public(draft, reasons, waiver)
+
+
+def _doubts(rendered: Rendered) -> Iterator[str]:
+    """Yield the further signs that not everybody came in. The paths of a sibling keep going to it."""
+    ours = {found.name for found in rendered.services}
+    own = [rule for rule in ingress_rules.all_rules(rendered.production) if rule.service in ours]
+    for found in rendered.of_kind(*ingress_rules.KINDS):
+        others = [rule for rule in ingress_rules.rules(found) if rule.service not in ours | rendered.sibling_services]
+        for rule in ingress_rules.diverting(own, others):
+            yield f"{found.file}: {found.title} sends {rule.path} elsewhere"
+        if found.kind == "HTTPRoute" and any(rule.service in ours for rule in ingress_rules.rules(found)):
+            yield f"{found.file}: {found.title} belongs to a gateway whose address and policies init does not know"
+    for found in rendered.services:
+        if (kind := below(found.body, "spec").get("type")) in ("NodePort", "LoadBalancer"):
+            yield f"{found.file}: {found.title} has the type {kind}"
 
 
 def _share_the_host(draft: Draft, own: Sequence[Rule], of_siblings: Sequence[Rule]) -> None:
@@ -69,46 +90,6 @@ def _name_dead_ends(draft: Draft, rendered: Rendered) -> None:
             draft.ask(found.file, found.title, why, "for a redirect, a route with `redirect` (docs/services/routes.md)")
 
 
-def _doubts_of_entrances(rendered: Rendered) -> Iterator[str]:
-    ours = {found.name for found in rendered.services}
-    for found in rendered.of_kind(*ingress_rules.KINDS):
-        own = [rule for rule in ingress_rules.rules(found) if rule.service in ours]
-        if own:
-            yield from (f"{found.file}: {found.title} {doubt}" for doubt in _doubts(found, own))
-
-
-def _doubts_of_paths(rendered: Rendered, own: Sequence[Rule]) -> Iterator[str]:
-    """The rules of all objects act together. The paths of a sibling keep going to it."""
-    routed = {found.name for found in rendered.services} | rendered.sibling_services
-    for found in rendered.of_kind(*ingress_rules.KINDS):
-        others = [rule for rule in ingress_rules.rules(found) if rule.service not in routed]
-        for rule in ingress_rules.diverting(own, others):
-            yield f"{found.file}: {found.title} sends {rule.path} elsewhere"
-    if ingress_rules.differ_by_host(own):
-        yield "its hosts had different paths or rewrites, and the service has one host"
-
-
-def _doubts_of_services(rendered: Rendered) -> Iterator[str]:
-    backends = {rule.service for rule in ingress_rules.all_rules(rendered.of_kind(*ingress_rules.KINDS))}
-    for found in rendered.services:
-        if found.name in backends:
-            yield from (f"{found.file}: {found.title} has {loss.text}" for loss in ingress_rules.lost_annotations(found))
-    for found in filter(_is_exposed, rendered.services):
-        yield f"{found.file}: {found.title} has the type {found.body['spec']['type']}"
-
-
-def _is_exposed(service: Found) -> bool:
-    return below(service.body, "spec").get("type") in ("NodePort", "LoadBalancer")
-
-
-def _offer(draft: Draft, reasons: list[str]) -> None:
-    params = {"host": "${resources.dns.host}", "port": next(iter(draft.ports))}
-    route = ROUTE | {"web": {"type": "route", "params": params}}
-    evidence = "; ".join(list(dict.fromkeys(reasons))[:4]) + "; so it has no route yet"
-    answers = Answer("No, only other services call it"), Answer("Yes, anyone may", {"resources": route})
-    draft.question(Topic.EXPOSURE, exposure.question(draft), evidence, *answers)
-
-
 def _add_route(draft: Draft, rule: Rule, rendered: Rendered) -> None:
     services = [found for found in rendered.services if found.name == rule.service]
     listed = [port for found in services for port in items(found.body, "spec", "ports")]
@@ -123,11 +104,3 @@ def _add_route(draft: Draft, rule: Rule, rendered: Rendered) -> None:
         params: Data = {"host": "${resources.dns.host}", "port": port, "path": path, "rewrite": rule.rewrite}
         route = {"type": "route", "params": {key: value for key, value in params.items() if value}}
         draft.resources |= {"dns": {"type": "dns"}, f"web-{len(routes) + 1}" if routes else "web": route}
-
-
-def _doubts(found: Found, own: Sequence[Rule]) -> Iterator[str]:
-    """Yield all that is not known to let everybody in."""
-    yield from (f"has {loss}" for loss in ingress_rules.losses(found))
-    if found.kind == "HTTPRoute":
-        yield "belongs to a gateway whose address and policies init does not know"
-    yield from (f"has the private host {rule.host}" for rule in own if networks.is_private(rule.host))

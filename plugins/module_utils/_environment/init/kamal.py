@@ -13,11 +13,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import netw
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, declared, entry, erb, images
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared, below
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.entry import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, joined, place
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.keys import Reason
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.keys import Reason, below
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
 
 NAME = "config/deploy.yml"

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each key of the Compose specification: it is carried over, or it has a reason and the line to write instead.
+"""The keys of the Compose specification that are not carried over: each with its reason, and the line to write.
 
 A key of a service stands alone, and one at the top begins with `/`. `*` is a name that the author chooses.
 """
@@ -14,27 +14,9 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import place
 
 
-def _below(parent: str, names: str) -> str:
-    return " ".join(f"{parent}.{name}" for name in names.split()) + " "
-
-
-CARRIED = frozenset(
-    (
-        "/name /include /services /volumes /secrets /configs /secrets.*.file /secrets.*.environment "
-        "/configs.*.file /configs.*.content annotations build command configs cpus cpu_count cpu_percent cpu_period "
-        "cpu_quota cpu_shares depends_on depends_on.*.condition deploy entrypoint env_file env_file.path "
-        "env_file.required environment expose extends healthcheck image links mem_limit mem_reservation ports profiles "
-        "scale secrets stop_grace_period tmpfs user volumes "
-        + _below("build", "context dockerfile target args secrets secrets.source secrets.target")
-        + _below("configs", "source target mode")
-        + _below("secrets", "source target mode")
-        + _below("deploy", "replicas resources resources.limits resources.reservations")
-        + _below("deploy.resources", "limits.cpus limits.memory reservations.cpus reservations.memory")
-        + _below("healthcheck", "test disable start_period start_interval")
-        + _below("ports", "target published protocol")
-        + _below("volumes", "type source target read_only volume volume.subpath tmpfs tmpfs.size")
-    ).split(),
-)
+def below(parents: str, names: str) -> str:
+    """Return the keys for a reason: each name below each parent."""
+    return "".join(f"{parent}.{name} " for parent in parents.split() for name in names.split())
 
 
 @dataclass(frozen=True)
@@ -58,15 +40,15 @@ REASONS = (
     Reason("container_name", "a pod is named after its service"),
     Reason("/networks networks", "network policies follow from the resources"),
     Reason("depends_on.*.restart depends_on.*.required", "services start together, so retry the connection"),
-    Reason(_below("ports", "name mode host_ip app_protocol"), "the gateway publishes the ports"),
-    Reason(_below("healthcheck", "interval timeout retries"), "the times of a probe are fixed"),
+    Reason(below("ports", "name mode host_ip app_protocol"), "the gateway publishes the ports"),
+    Reason(below("healthcheck", "interval timeout retries"), "the times of a probe are fixed"),
     Reason(
         "pull_policy pull_refresh_after",
         "images.lock.yml notes the digest",
         "./slipway local deploy --refresh all",
     ),
     Reason(
-        _below("deploy", "update_config rollback_config"),
+        below("deploy", "update_config rollback_config"),
         "an update is rolling, and is undone if it fails",
         "for steps, metadata.slipway.rollout: {strategy: canary}",
     ),
@@ -79,13 +61,13 @@ REASONS = (
     Reason("init", "the image decides", "tini as the ENTRYPOINT of the Containerfile"),
     Reason("build.dockerfile_inline", "a build reads a file", "its text in a Containerfile", True),
     Reason(
-        _below("build", _OF_THE_BUILDER),
+        below("build", _OF_THE_BUILDER),
         "a build gets only its folder, and has the builder's settings",
         "COPY in the Containerfile for the files that it needs",
         True,
     ),
     Reason(
-        _below("build", "tags cache_from cache_to no_cache pull sbom provenance"),
+        below("build", "tags cache_from cache_to no_cache pull sbom provenance"),
         "Slipway tags and caches images, and lists their contents",
     ),
     Reason(
@@ -112,17 +94,17 @@ REASONS = (
         True,
     ),
     Reason(
-        _below("/secrets.*", "name external labels driver driver_opts template_driver"),
+        below("/secrets.*", "name external labels driver driver_opts template_driver"),
         "the environment's secret store keeps the secrets",
         "./slipway local secret set NAME",
     ),
     Reason(
-        _below("/configs.*", "name environment external labels template_driver"),
+        below("/configs.*", "name environment external labels template_driver"),
         "a file comes from the folder or from score.yaml",
         "files: {/etc/NAME: {source: FILE}} in the container",
     ),
     Reason(
-        "configs.uid configs.gid secrets.uid secrets.gid " + _below("build.secrets", "uid gid mode"),
+        "configs.uid configs.gid secrets.uid secrets.gid " + below("build.secrets", "uid gid mode"),
         "the container's user can read its files",
     ),
     Reason(
@@ -149,7 +131,7 @@ REASONS = (
         matters=True,
     ),
     Reason(
-        "platform " + _below("deploy", "mode placement endpoint_mode labels"),
+        "platform " + below("deploy", "mode placement endpoint_mode labels"),
         "pods are spread over zones and nodes",
     ),
     Reason(
@@ -170,7 +152,7 @@ REASONS = (
     ),
 )
 LEFT = {key: reason for reason in REASONS for key in reason.keys.split()}
-_PARENTS = {key[:at] for key in (*CARRIED, *LEFT) for at, sign in enumerate(key) if sign == "."}
+_PARENTS = {key[:at] for key in LEFT for at, sign in enumerate(key) if sign == "."}
 
 
 def left(value: Any, path: str = "") -> Iterator[tuple[str, str, Reason]]:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import django_settings, passwords
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import passwords
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined
 
@@ -89,7 +89,6 @@ def _fixed(draft: Draft) -> None:
         is_text = match["quoted"] or re.search(r"\.(?:properties|ya?ml):", where)
         is_a_name = re.fullmatch(r"[A-Z_]+|(?:\.\.?|/run|/etc|/var)/[\w./-]+", match["quoted"] or match["bare"])
         is_replaced = draft.is_set(name) and name in draft.source.asks_for
-        is_replaced = is_replaced or django_settings.replaces(draft, where, match["name"])
         if is_text and not is_a_name and not is_replaced and draft.is_for_production(where):
             evidence = f"{where} gives it a fixed value, which every environment would share"
             draft.question(Topic.KEYS, f"Does {match['name']} protect anything?", evidence, change, _HARMLESS)

@@ -9,7 +9,7 @@ import re
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, connections, scripts, steps
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, connections, steps
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.programs import Kind
 
@@ -106,7 +106,7 @@ def _start(draft: Draft) -> None:
     whole = commands.as_written(draft, [*entry, *arguments])
     command = commands.as_written(draft, [*kept_entry, *rest]) if rest else _server(draft, [*entry, *arguments])
     why = f"{evidence}; {UNKNOWN}, so `command` leaves out that script or step"
-    if not command and any(map(commands.FOR_DEVELOPMENT.search, scripts.reached(draft, [*entry, *arguments]))):
+    if not command and any(map(commands.FOR_DEVELOPMENT.search, steps.reached(draft, [*entry, *arguments]))):
         why += "; it also starts a server for development"
     _change_entry(draft, commands.as_written(draft, entry), commands.as_written(draft, kept_entry))
     draft.container["command"] = command or [_NO_COMMAND]
@@ -149,7 +149,7 @@ def _server_after(draft: Draft, words: Sequence[str], migration: Sequence[str]) 
     written = [word for word in acting[0].words if word not in _WITHOUT_QUESTIONS]
     is_same = written == [word for word in migration if word not in _WITHOUT_QUESTIONS]
     # Assignments are no steps, and the server may need them.
-    has_variables = any(_ASSIGNS.match(line) for line in scripts.reached(draft, words))
+    has_variables = any(_ASSIGNS.match(line) for line in steps.reached(draft, words))
     return _server(draft, words) if is_same and not has_variables else []
 
 

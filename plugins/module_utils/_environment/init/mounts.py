@@ -12,7 +12,7 @@ from collections import Counter
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import FILE_BYTES
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import OF_THE_SYSTEM
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, interpolation, passwords, running, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, interpolation, passwords, running, steps
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Data, Draft, label, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
@@ -149,10 +149,10 @@ def _mark_volume(draft: Draft, path: str) -> None:
 def _made(draft: Draft) -> list[str]:
     """Return the folders that the start makes, and those for logs and caches that the build does."""
     in_build = " ".join(re.findall(r"\bmkdir ([^&;\n]*)", draft.image.steps)).split()
-    steps = scripts.reached(draft, [*draft.image.entrypoint, *draft.image.command])
-    at_start = " ".join(re.findall(r"(?m)^mkdir ([^&;|#\n]*)", "\n".join(steps))).split()
+    at_start = steps.reached(draft, [*draft.image.entrypoint, *draft.image.command])
+    made = " ".join(re.findall(r"(?m)^mkdir ([^&;|#\n]*)", "\n".join(at_start))).split()
     paths = [path for path in in_build if path.startswith("/") and _PASSING.fullmatch(path)]
-    paths += [path for path in at_start if re.fullmatch(r"(?![0-7]+\Z)[\w/][\w./-]*", path)]
+    paths += [path for path in made if re.fullmatch(r"(?![0-7]+\Z)[\w/][\w./-]*", path)]
     return [joined(draft.image.workdir, path) for path in paths]
 
 

@@ -4,15 +4,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, compose
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import compose
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import place
-
-_SETS_RIGHTS = re.compile(r"\s*(?:(?:chown|chmod|chgrp|echo)\s[^`(>]*)?")
 
 
 def take(
@@ -29,16 +26,8 @@ def take(
 
 
 def ask(draft: Draft, steps: Mapping[str, Data]) -> None:
-    for name, step in steps.items():
-        if _only_sets_rights([*commands.split(step.get("entrypoint")), *commands.split(step.get("command"))]):
-            draft.note(place(name), name, "only sets the rights of files, and a pod's user can write to its volumes")
-            continue
+    for name in steps:
         evidence = f"{place(name)} runs once from an image of its own, so it is left out; a service would repeat it"
         ways = "add it as metadata.slipway.migrate, or as a second container with before: {web: {ready: complete}}"
         add = Answer("Yes", do=f"{ways}; that one runs at each start of a pod")
         draft.question(Topic.PROCESSES, f"Does production need the step {name}?", evidence, add, Answer("No"))
-
-
-def _only_sets_rights(words: Sequence[str]) -> bool:
-    script = words[2] if commands.is_script(words) else " ".join(words)
-    return bool(words) and all(map(_SETS_RIGHTS.fullmatch, re.split(r"[;&|\n]", script)))

@@ -12,7 +12,15 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import bundled, commands, leftovers, losses, production, rendered, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import (
+    bundled,
+    commands,
+    leftovers,
+    losses,
+    production,
+    rendered,
+    steps,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.dockerfile import Image
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word
@@ -72,8 +80,8 @@ def _ask_about_data(draft: Draft, found: Rendered, containers: Sequence[_Contain
             first_to_run.setdefault(step, container.title)
     for title in dict.fromkeys(first_to_run.values()):
         remove = Answer("No", do=_REMOVE + next(each.omission for each in containers if each.title == title))
-        steps = losses.summary([step for step, first in first_to_run.items() if first == title])
-        evidence = f"{steps}; {losses.UNKNOWN}; {_STAYS}"
+        unknown = losses.summary([step for step, first in first_to_run.items() if first == title])
+        evidence = f"{unknown}; {losses.UNKNOWN}; {_STAYS}"
         draft.question(Topic.DATA, f"Should {title} run that step?", evidence, remove, Answer(losses.KEEPS_THE_DATA))
 
 
@@ -83,7 +91,7 @@ def _ask_about_hosts(draft: Draft, found: Rendered, container: _Container) -> No
     given, _ = bundled.environment(container.fields, found, "")
     replaced = draft.variables.keys() - draft.own.keys() if is_ours else set()
     texts = {f"its variable {name}": f"{name}={value}" for name, value in given.items() if name not in replaced}
-    lines = scripts.reached(_seen_from(draft, found, container), _start(draft, container))
+    lines = steps.reached(_seen_from(draft, found, container), _start(draft, container))
     texts |= {line.where: line for line in lines[1:]} | {"its command": " ".join(lines[:1])}
     for key in ("lifecycle", "startupProbe", "readinessProbe", "livenessProbe"):
         texts[f"its {key}"] = re.sub(r"[',]", "", repr(container.fields.get(key)))

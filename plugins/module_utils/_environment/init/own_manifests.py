@@ -169,7 +169,7 @@ def _kept(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Fou
 def _of_other_services(draft: Draft, found: Rendered, workloads: Sequence[Found]) -> list[Found]:
     """Return the workloads that another service of the team may build or run, and ask about them."""
     project = draft.project
-    built = {image for image in found.own_images if builds.has_one(project, image)}
+    built = {image for image in found.own_images if builds.meant_for(project, image)}
     apart = [each for each in workloads if found.is_shared or built.intersection(rendered.repositories(each))]
     apart = [each for each in apart if each.name not in project.choices.keep]
     if apart:
@@ -277,25 +277,16 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
         else:
             draft.ask(each.file, each.title, f"is omitted: {about[0].message}")
     findings = _findings(draft)
-    _offer_waiver(draft, findings)
+    dropped = [each for each in findings if each.danger == DROPPED_GUARD.name]
+    ingresses.ask_who(draft, found, dropped)
     for finding in findings:
-        is_asked = finding.danger and finding.subject.partition("/")[0] in ingress_rules.KINDS
+        is_asked = finding in dropped and draft.ports
         if finding.refuses or (finding.file and not is_asked):
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
             draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, finding.hint)
             draft.awaits_changes |= finding.refuses
     if not key["omit"]:
         del key["omit"]
-
-
-def _offer_waiver(draft: Draft, findings: Sequence[Finding]) -> None:
-    """The answer that anyone may reach the service must also waive the guards that its routes lack."""
-    guards = {name for each in findings if each.danger == DROPPED_GUARD.name for name in each.waivable}
-    waiver = lines((*SLIPWAY, "waivers", DROPPED_GUARD.name), sorted(guards))
-    for place, asked in enumerate(draft.questions):
-        if guards and asked.text == exposure.question(draft):
-            answers = [replace(each, lines={**each.lines, **waiver}) if each.text.startswith("Yes") else each for each in asked.answers]
-            draft.questions[place] = replace(asked, answers=tuple(answers))
 
 
 def _make_safe(draft: Draft, found: Rendered, own: Sequence[Found]) -> None:

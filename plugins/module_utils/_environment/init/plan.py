@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs, service_info
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, promotion, score_text, unrouted
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, promotion, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Guess, Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
@@ -62,7 +62,6 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
     try:
         drafts = application.describe(project)
         for draft in drafts:
-            unrouted.complete_answer(draft)
             _hide_passwords(draft)
         planned = _plan(project_dir, environment, project, drafts)
         if not ask or not planned.questions:  # nobody answers for a result that is refused
@@ -123,26 +122,13 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         missing,
         (listing.path, text) if listing and text else None,
         [] if text else missing,
-        _secrets(same),
+        [(each.name, name) for each in same for name in score_text.to_set(each)],
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
-        _routed(same),
-        _questions(same),
-        _guesses(same),
+        [each.name for each in same if "dns" in score_text.data(each).get("resources", {})],  # also by an answer
+        [(each.name, question) for each in same for question in each.questions],
+        [(each.name, guess) for each in same for guess in each.guesses],
         promotion.advice(same),
     )
-
-
-def _routed(drafts: Sequence[Draft]) -> list[str]:
-    """An answer may have added a route."""
-    return [draft.name for draft in drafts if "dns" in score_text.data(draft).get("resources", {})]
-
-
-def _questions(drafts: Sequence[Draft]) -> list[tuple[str, Question]]:
-    return [(draft.name, question) for draft in drafts for question in draft.questions]
-
-
-def _guesses(drafts: Sequence[Draft]) -> list[tuple[str, Guess]]:
-    return [(draft.name, guess) for draft in drafts for guess in draft.guesses]
 
 
 def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:
@@ -151,10 +137,6 @@ def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:
     if unknown := MARK.search("".join(new.values())):
         raise InvalidInput(f"a path or name needs the variable {unknown[1]}; set it in .env, or write its value")
     return new
-
-
-def _secrets(drafts: Sequence[Draft]) -> list[tuple[str, str]]:
-    return [(each.name, name) for each in drafts for name in score_text.to_set(each)]
 
 
 def _notes(project: Project) -> list[Note]:

@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import posixpath
 import re
 import shlex
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, compose, images
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project, is_for_developers
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, joined, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, Passwords
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 
@@ -62,17 +61,6 @@ def rival_stages(file: parsing.File) -> list[str]:
         return each in bases and (is_for_production or stands_in_for_last or has_another_command)
 
     return [each.name for each in file.stages if may_run(each) and not is_for_developers(each.name)]
-
-
-def twin_of_dockerfile(folder: Folder, context: str, file: str) -> str:
-    """Return the file whose path differs only in the word for development, as docker/prod/Dockerfile does, or ""."""
-    path = posixpath.relpath(f"/{file}", f"/{context}")
-    if not is_for_development(path):
-        return ""
-    twins = [_NAMED_FOR_DEVELOPMENT.sub(word, path) for word in ("production", "prod", "release")]
-    without_folder = "/".join(step for step in path.split("/") if not _NAMED_FOR_DEVELOPMENT.fullmatch(step))
-    paths = [joined(context, twin) for twin in (*twins, without_folder) if twin != path]
-    return next((twin for twin in paths if twin in folder.files), "")
 
 
 def env_files(project: Project, services: dict[str, Data]) -> None:

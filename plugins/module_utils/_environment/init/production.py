@@ -9,10 +9,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, images, known_keys, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, images, known_keys
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.steps import look_at_mode, of_start, reached
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.variables import lowers_the_guard, only_in_local
 
 _MODES = {
@@ -48,8 +49,7 @@ _DEBUGGER = re.compile(r"-agentlib:jdwp|--inspect\b|\bdebugpy\b|\bdlv\b")
 
 
 def describe(draft: Draft) -> None:
-    entry, arguments = commands.started(draft)
-    steps = scripts.reached(draft, [*entry, *arguments])
+    steps = of_start(draft)
     is_for_development = _ask_about_server(draft, steps)
     if draft.source.below or not images.is_helper(draft.image.base):
         _ask_about_variables(draft)
@@ -67,17 +67,10 @@ def describe(draft: Draft) -> None:
 
 def ask_about_start(draft: Draft, words: Sequence[str], container: str) -> None:
     """Ask about a command that init can't change. ``container``: says where the team changes it."""
-    steps = scripts.reached(draft, words)
+    steps = reached(draft, words)
     _ask_about_server(draft, steps, container)
     _ask_about_debug(draft, " ".join(steps))
     _ask_about_mode(draft, " ".join(steps))
-
-
-def name_litefs(draft: Draft) -> None:
-    entry, arguments = commands.started(draft)
-    for step in [step for step in scripts.reached(draft, [*entry, *arguments]) if "litefs mount" in step][:1]:
-        line = "command: [PROGRAM] in the container, and that program's port"
-        draft.ask(place(step), "LiteFS", "needs FUSE and Fly's Consul, and a pod has neither", line)
 
 
 def _ask_about_server(draft: Draft, steps: Sequence[str], container: str = "the container") -> bool:
@@ -93,7 +86,7 @@ def _ask_about_server(draft: Draft, steps: Sequence[str], container: str = "the 
         change = Answer("Another one", do=f"set `command` in {container} to {better}")
         fine = Answer("This one; it shows no source, and runs no debugger")
         draft.question(Topic.DEBUG, "Which server should run in production?", evidence, change, fine)
-        return not scripts.look_at_mode(steps)
+        return not look_at_mode(steps)
     return False
 
 

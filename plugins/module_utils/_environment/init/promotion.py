@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, recipes
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
 
 
@@ -20,25 +20,10 @@ def _of_a_service(draft: Draft) -> list[str]:
     if not draft.source.below:
         return [f"{draft.name}: add {smoke}"]
     is_shown = declared_tests and not commands.has_password(draft, [declared_tests])
-    tests = declared_tests if is_shown else _usual_tests(draft)
+    tests = declared_tests if is_shown else "YOUR-TESTS"
     secret = [name for name, text in draft.variables.items() if text.endswith(".value}") and name.isidentifier()]
     keys = "".join(f"{name}=build " for name in secret if name in draft.source.asks_for)  # a build gets no secrets
     return [
         f"{draft.name}: add `RUN {keys}{tests}` to a stage with its tools, and metadata.slipway.build: {{tests: unit}}",
         f"  a build has no database; for tests that need one, add {smoke}",
     ]
-
-
-def _usual_tests(draft: Draft) -> str:
-    source = draft.source
-    ways = {
-        "bin/rails test": source.first("bin/rails"),
-        "php artisan test": source.first("artisan"),
-        "go test ./...": source.language == "Go",
-        "mvn test": source.first("pom.xml"),
-        "sh gradlew test": source.first("gradlew"),
-        "pytest": source.needs("pytest"),
-        "python manage.py test": source.first("manage.py"),
-        "npm test": "test" in recipes.scripts(source),
-    }
-    return next((command for command, fits in ways.items() if fits), "YOUR-TESTS")

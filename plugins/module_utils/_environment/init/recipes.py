@@ -8,9 +8,7 @@ import json
 import posixpath
 import re
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
@@ -197,23 +195,11 @@ def _python_start(source: Source, port: int) -> list[str]:
     return ["python", main] if (main := source.first("main.py", "app.py", "server.py")) else []
 
 
-def package(source: Source) -> dict[str, Any]:
-    with suppress(ValueError):
-        found = read_json(source.text("package.json"), "", APPLICATION)
-        return found if isinstance(found, dict) else {}
-    return {}
-
-
-def scripts(source: Source) -> dict[str, str]:
-    found = package(source).get("scripts")
-    return {name: text for name, text in found.items() if isinstance(text, str)} if isinstance(found, dict) else {}
-
-
 def _node(draft: Draft, _port: int) -> _Recipe:
-    source, own, file = draft.source, scripts(draft.source), joined(draft.source.below, "package.json")
+    source, own, file = draft.source, draft.source.scripts(), joined(draft.source.below, "package.json")
     with wrong_at(file):  # the build would fail, and all that follows would be a guess
         read_json(source.folder.text(file), "the file", APPLICATION)
-    named = source.text(source.first(".nvmrc", ".node-version")) or str(package(source).get("engines", ""))
+    named = source.text(source.first(".nvmrc", ".node-version")) or str(source.package().get("engines", ""))
     base = _IMAGES["node"].format(_version(draft, named, r"(?:\Av?|'node': '[~^]?)([0-9]{2})\b"))
     if prisma.read(source):
         base = base.removesuffix("-slim")  # its engines need OpenSSL
@@ -227,7 +213,7 @@ def _node(draft: Draft, _port: int) -> _Recipe:
     if install == "npm install":
         draft.ask("", "package.json", _UNLOCKED, "run `npm install`, commit its lock file, and write `RUN npm ci`")
     # An installation may run the package's own scripts, which need the source.
-    plain = tool == "npm" and not own.keys() & {"postinstall", "prepare"} and "workspaces" not in package(source)
+    plain = tool == "npm" and not own.keys() & {"postinstall", "prepare"} and "workspaces" not in source.package()
     plain = plain and not prisma.read(source)
     plain = plain and not source.first("npm-shrinkwrap.json", ".npmrc", "prisma") and '"file:' not in source.packages
     install += " --omit=dev" if plain and "build" not in own else ""
@@ -248,7 +234,7 @@ def _node(draft: Draft, _port: int) -> _Recipe:
 
 def _has(source: Source, names: str) -> bool:
     """Tell whether package.json lists one of these packages. Words such as `next` are also in versions and texts."""
-    lists = (package(source).get(key) for key in ("dependencies", "devDependencies"))
+    lists = (source.package().get(key) for key in ("dependencies", "devDependencies"))
     return any(isinstance(each, dict) and not each.keys().isdisjoint(names.split("|")) for each in lists)
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import visible
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import merged
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, ROUTE, SLIPWAY, Data, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Data, Draft, lines, route_to
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import unmarked
 
 _PLAIN = re.compile(
@@ -20,21 +20,7 @@ _PLAIN = re.compile(
 )
 _LISTED = re.compile(r"[A-Za-z](?:[A-Za-z0-9_]{0,50}[A-Za-z0-9])?")
 _ORDER = ("image", "command", "args", "variables", "files", "volumes", "readinessProbe", "resources")
-_OPEN = (
-    "",
-    "metadata",
-    "slipway",
-    "manifests",
-    "variants",
-    "service",
-    "ports",
-    "containers",
-    "web",
-    "variables",
-    "processes",
-    "files",
-    "volumes",
-)
+_OPEN = ("slipway", "manifests", "variants", "ports", "variables", "processes", "files", "volumes")
 _WIDTH = 100
 _QUESTIONS = (*SLIPWAY, "questions")
 _HOW_TO_ANSWER = "Follow one answer of each question, then remove it. An environment with a policy takes none."
@@ -63,7 +49,7 @@ def data(draft: Draft) -> Data:
     gone = [draft.own[name] for name in listed]
     resources = {name: each for name, each in draft.resources.items() if name not in gone}
     if draft.routed:
-        resources |= ROUTE
+        resources |= route_to("http")
     ours = draft.ours | _filled({"secrets": listed})
     found = {
         "apiVersion": "score.dev/v1b1",
@@ -106,7 +92,7 @@ def _block(at: tuple[str, ...], value: Any, marks: Mapping[tuple[str, ...], str]
     start = f"{indent}{flow(key)}:"
     if at == _QUESTIONS:
         return [f"{indent}# {_HOW_TO_ANSWER}", start, *(f"{indent}  {line}" for line in _questions(value))]
-    is_open = len(at) == 1 or (key in _OPEN and (key != "web" or "image" in value)) or at[:-1] == CONTAINER[:1]
+    is_open = len(at) == 1 or key in _OPEN or at[:-1] == CONTAINER[:1]
     if isinstance(value, dict) and (is_open or len(f"{start} {flow(value)}") > _WIDTH):
         rows = [start, *(line for name, child in value.items() for line in _block((*at, name), child, marks))]
         reasons = [marks[at]] if at in marks else []

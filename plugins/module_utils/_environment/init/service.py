@@ -18,9 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     compose,
     mounts,
     prisma,
-    recipes,
     running,
-    scripts,
     steps,
     variables,
 )
@@ -269,17 +267,16 @@ def _finish(group: Group) -> None:
 
 def _migration_by_mode(draft: Draft) -> str:
     """Return the migration of a start script that looks at the mode, and so may skip it in production."""
-    entry, arguments = commands.started(draft)
-    reached = scripts.reached(draft, [*entry, *arguments])
+    reached = steps.of_start(draft)
     simple = [step for step in reached[1:] if re.fullmatch(r"[\w ./:-]+", step)]
     plain = [step for step in simple if not commands.has_password(draft, [step])]
     migrations = [step for step in plain if steps.is_migration(draft, step.split())]
-    return migrations[0] if migrations and scripts.look_at_mode(reached) else ""
+    return migrations[0] if migrations and steps.look_at_mode(reached) else ""
 
 
 def _usual_migration(draft: Draft, replicas: int) -> None:
     """Take the framework's migration, or say that none was found. ``replicas``: those that a file declares, or 0."""
-    source, of_package = draft.source, recipes.scripts(draft.source) if draft.source.language == "Node" else {}
+    source, of_package = draft.source, draft.source.scripts() if draft.source.language == "Node" else {}
     script = next((name for name in ("migrate", "db:migrate", "migrate:deploy") if name in of_package), "")
     in_workdir = f"{posixpath.basename(draft.image.workdir)}/alembic.ini".lstrip("/")
     ways = {

@@ -8,10 +8,14 @@ import os
 import posixpath
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import below
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined, leaves
 
 LANGUAGES = {
@@ -92,6 +96,14 @@ class Source:
     def needs(self, packages: str) -> bool:
         """``packages``: an expression for their names."""
         return bool(re.compile(rf"(?<![a-z0-9])(?:{packages})(?![a-z0-9])").search(self.packages))
+
+    def package(self, file: str = "package.json") -> Mapping[str, Any]:
+        with suppress(ValueError):
+            return below(read_json(self.text(file), "", APPLICATION))
+        return {}
+
+    def scripts(self, file: str = "package.json") -> dict[str, str]:
+        return {name: text for name, text in below(self.package(file), "scripts").items() if isinstance(text, str)}
 
     def is_of_django(self, script: str) -> bool:
         """Flask's programs have a manage.py, too. Its `migrate` does not exist, or writes a new migration."""

@@ -10,9 +10,9 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import evidence, images, overwriting, programs, scripts, shell
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, evidence, images, programs, scripts, shell
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.programs import Kind
 
 _SHELL = re.compile(r"(?:ba|a|da|z)?sh")
@@ -29,6 +29,9 @@ _OF_NPM = re.compile(r"-s|--(?:silent|quiet|if-present|no-[\w-]+|loglevel=\w+)")
 _SERVING = re.compile(r"(?:serve|server|start|web|http|api|worker|work|consume)(?: .*)?|run(?: [-.].*)?")
 _LISTENS = re.compile(r"0\.0\.0\.0|--(?:bind|listen)\b")
 _PACKAGE_MANAGERS = ("npm", "pnpm", "yarn", "bun")
+_PASSING = re.compile(r"/dev/.+|/proc/\w+/fd/[0-9]+|.*\.(?:log|pid)")
+_SETTINGS = re.compile(r"/(?:tmp|run|var/run|var/log|etc|usr/share/nginx)/.+|.*\.(?:conf|js|html|env|ini)")
+"""Programs also keep their data as JSON, YAML or TOML. So such a file counts only by its folder."""
 _DEEPEST, _MOST = 20, 2000
 
 
@@ -66,6 +69,24 @@ def of(draft: Draft, words: Sequence[str]) -> list[Step]:
     return list(_Walk(draft).command(list(words), _Scope(where, draft.image.workdir)))
 
 
+def reached(draft: Draft, words: Sequence[str]) -> list[Word]:
+    """Return the command as a line, and each line of the scripts that it may run. Each has its place."""
+    walk, line = _Walk(draft), Word(" ".join(words), place(words[-1]) if words else "")
+    list(walk.command(list(words), _Scope(line.where, draft.image.workdir)))
+    return [line, *walk.lines] if words else []
+
+
+def of_start(draft: Draft) -> list[Word]:
+    """Return the lines that the main container may run."""
+    entry, arguments = commands.started(draft)
+    return reached(draft, [*entry, *arguments])
+
+
+def look_at_mode(lines: Sequence[str]) -> bool:
+    """Tell whether the lines read a variable such as NODE_ENV."""
+    return any(re.search(r"\$\{?[A-Z]+_ENV\b", line) for line in lines)
+
+
 def doubts(steps: Sequence[Step], serves: bool) -> list[Step]:
     """Return the steps that are not known to be safe. ``serves``: a program may run that lasts, after all others."""
     acting = [step for step in steps if step.kind is not Kind.HARMLESS]
@@ -88,6 +109,7 @@ def is_migration(draft: Draft, words: Sequence[str]) -> bool:
 class _Walk:
     draft: Draft
     visits: int = 0
+    lines: list[Word] = field(default_factory=list)
     _scripts: dict[str, shell.Script] = field(default_factory=dict)
 
     def command(self, words: Sequence[str], scope: _Scope) -> Iterator[Step]:
@@ -130,7 +152,14 @@ class _Walk:
             yield replace(step, replaces_the_shell=True) if is_last else step
 
     def _at_risk(self, written: Sequence[str], scope: _Scope) -> list[str]:
-        return [file for file in written if not overwriting.is_safe(self.draft, scope.folder, file)]
+        return [file for file in written if not self._keeps_no_data(posixpath.normpath(file), scope.folder)]
+
+    def _keeps_no_data(self, file: str, folder: str) -> bool:
+        """On a volume, even settings may be the work of users."""
+        path = joined("/", folder, file)
+        volumes = [*self.draft.container.get("volumes", {}), *self.draft.image.volumes]
+        may_last = any("$" in path or f"{path}/".startswith(f"{volume.rstrip('/')}/") for volume in volumes)
+        return bool(_PASSING.fullmatch(file) or (_SETTINGS.fullmatch(file) and not may_last))
 
     def _is_of_the_base(self, name: str) -> bool:
         """The official images bring such a script, which only starts its arguments."""
@@ -144,6 +173,7 @@ class _Walk:
     def _files(self, files: Sequence[str], arguments: Sequence[str], scope: _Scope) -> Iterator[Step]:
         for file in files:
             inner = replace(scope, where=joined(self.draft.source.below, file), arguments=arguments)
+            self.lines += scripts.lines(self.draft.source.text(file), inner.where)
             yield from self._text(self.draft.source.text(file), inner, has_lines=True)
 
     def _text(self, text: str, scope: _Scope, has_lines: bool = False) -> Iterator[Step]:
@@ -193,7 +223,8 @@ class _Walk:
         has_own_options = is_npm and arguments[:1] not in ([], ["--"])
         if name in own and not has_own_options:
             for hook, text in _with_hooks(own, name, arguments):
-                yield from self._text(text, replace(scope, where=f"the script {hook} of {file}", has_packages=True))
+                self.lines.append(line := Word(text, f"the script {hook} of {file}"))
+                yield from self._text(line, replace(scope, where=line.where, has_packages=True))
         elif name == "start" and file and not arguments:
             yield _step(Kind.OWN, words, scope)  # npm then runs server.js
         else:  # the others also start the program of a package
@@ -202,6 +233,7 @@ class _Walk:
     def _listed(self, words: Sequence[str], scope: _Scope) -> Iterator[Step]:
         is_make = words[0].endswith("make")
         lines = scripts.of_make(self.draft.source, words[1:]) if is_make else scripts.of_supervisor(self.draft.source)
+        self.lines += lines
         if not lines:
             yield _step(Kind.UNKNOWN, words, scope)
         for line in lines:

@@ -131,7 +131,7 @@ def _value(draft: Draft, name: str, value: str) -> str:
         return f"${{resources.{draft.resource(name, {'type': 'secret'})}.value}}"
     if name in draft.project.secrets or _HOOK.match(value) or passwords.is_named(name, value) or draft.project.hidden.are_in(value):
         return draft.secret(name)
-    return _own_address(draft, name, value) or _address(draft, name, value) or escaped(value)
+    return _own_address(draft, name, value) or address(draft, name, value) or escaped(value)
 
 
 def _filled(draft: Draft, name: str, text: str) -> str:
@@ -163,7 +163,8 @@ def _own_address(draft: Draft, name: str, value: str) -> str:
     return ""
 
 
-def _address(draft: Draft, name: str, value: str) -> str:
+def address(draft: Draft, name: str, value: str) -> str:
+    """Return the address of another service, or "". For any other host, name the line that permits the call."""
     found = _ADDRESS.match(value)
     if not found or not (found["scheme"] or found["port"] or _OF_A_HOST.fullmatch(name)):
         return ""
@@ -181,11 +182,6 @@ def _address(draft: Draft, name: str, value: str) -> str:
             line,
         )
     return ""
-
-
-def name_outside_host(draft: Draft, name: str, value: str) -> None:
-    """Name the line that lets the service call the host in a variable."""
-    _address(draft, name, value)
 
 
 def describe(draft: Draft, environment: Mapping[str, str], env_files: Sequence[Data]) -> None:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, recipes, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import steps
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Draft, lines
 
 _QUEUES = {
@@ -38,15 +38,13 @@ def ask(drafts: Sequence[Draft]) -> None:
     if has_process or has_service_without_port:
         return
     for draft in drafts:
-        entry, arguments = commands.started(draft)
-        start = " ".join(scripts.reached(draft, [*entry, *arguments]))
-        if re.search(r"worker(?!s|[_-])|supervisor|honcho|foreman|sidekiq", start):
+        if re.search(r"worker(?!s|[_-])|supervisor|honcho|foreman|sidekiq", " ".join(steps.of_start(draft))):
             continue
         packages = [names for names in _QUEUES if draft.source.needs(names)]
         packages = [names for names in packages if names != "solid_queue" or not _works_in_puma(draft)]
         if packages:
             _question(draft, f"the source needs {packages[0].removesuffix('2?')}", _QUEUES[packages[0]])
-        for name in filter(_WORKER.fullmatch, recipes.scripts(draft.source)):
+        for name in filter(_WORKER.fullmatch, draft.source.scripts()):
             _question(draft, f"package.json has the script {name}", f"npm run {name}")
 
 

@@ -11,6 +11,7 @@ import tomllib
 import pytest
 import yaml
 from support.application import DOCKERFILE, Application
+from support.own_manifests import repository
 
 PASSWORD = "madeUp4711xQ"
 URI = "${resources.db.uri}"
@@ -345,7 +346,6 @@ KEY = {"app.env": f"LEVEL=1\nTOKEN_SIGNING_KEY={PASSWORD}\n"}
         ({"conf/a.json": f'{{\n"apiToken": "{PASSWORD}"\n}}'}, "conf/a.json:2"),
         ({"config/master.key": PASSWORD * 3}, "config/master.key"),
         (KEY | {".dockerignore": "*.env\n"}, ""),
-        ({"conf/app.env": KEY["app.env"], ".gitignore": "*.env\n"}, ""),
         (KEY | {"Dockerfile": DOCKERFILE.replace("COPY . .", "COPY src src")}, ""),
         ({"lib/env.ts": "secret: process.env.TOKEN_SIGNING_KEY,"}, ""),
         ({"schema.prisma": SCHEMA.replace('env("STORE")', f'"postgres://a:{PASSWORD}@a.io/b"')}, "schema.prisma:3"),
@@ -357,6 +357,12 @@ def test_a_copied_file_with_keys_is_a_question(tmp_path, files, evidence):
     app = run(tmp_path, BASE | files)
     assert [evidence in asked for asked in questions(app, "keys")] == ([True] if evidence else [])
     assert PASSWORD not in app.said + str(app.score())
+
+
+def test_a_file_that_git_ignores_gets_into_no_image(tmp_path):
+    app = Application.of(tmp_path, BASE | {"conf/app.env": KEY["app.env"], ".gitignore": "*.env\n"})
+    repository(tmp_path)
+    assert questions(app.init(), "keys") == []
 
 
 def beside_a_database(variables, **more):

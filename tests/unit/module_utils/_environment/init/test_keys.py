@@ -14,6 +14,24 @@ GUIDE = (CHECKOUT / "docs/services/own-application.md").read_text()
 PAGE = (CHECKOUT / "docs/reference/init.md").read_text()
 CARRYING, LISTING = PAGE.split("## Compose file")[1].split("## Kubernetes")[0].split("## Keys that are only listed")
 
+CARRIED = frozenset(
+    (
+        "/name /include /services /volumes /secrets /configs /secrets.*.file /secrets.*.environment "
+        "/configs.*.file /configs.*.content annotations build command configs cpus cpu_count cpu_percent cpu_period "
+        "cpu_quota cpu_shares depends_on depends_on.*.condition deploy entrypoint env_file env_file.path "
+        "env_file.required environment expose extends healthcheck image links mem_limit mem_reservation ports profiles "
+        "scale secrets stop_grace_period tmpfs user volumes "
+        + keys.below("build", "context dockerfile target args secrets secrets.source secrets.target")
+        + keys.below("configs", "source target mode")
+        + keys.below("secrets", "source target mode")
+        + keys.below("deploy", "replicas resources resources.limits resources.reservations")
+        + keys.below("deploy.resources", "limits.cpus limits.memory reservations.cpus reservations.memory")
+        + keys.below("healthcheck", "test disable start_period start_interval")
+        + keys.below("ports", "target published protocol")
+        + keys.below("volumes", "type source target read_only volume volume.subpath tmpfs tmpfs.size")
+    ).split(),
+)
+
 
 def children(schema):
     if "$ref" in schema:
@@ -44,12 +62,12 @@ def test_the_schema_is_the_pinned_one():
 
 def test_each_key_is_carried_over_or_has_a_reason():
     assert len(ALL) > 190
-    assert keys.CARRIED ^ keys.LEFT.keys() == ALL
+    assert CARRIED ^ keys.LEFT.keys() == ALL
 
 
 def test_the_manual_agrees():
     named = set(re.findall(r"\w+", " ".join(re.findall(r"`([^`]+)`", CARRYING))))
-    assert {key for key in keys.CARRIED if re.findall(r"\w+", key)[-1] not in named} == set()
+    assert {key for key in CARRIED if re.findall(r"\w+", key)[-1] not in named} == set()
     rows = re.findall(r"(?m)^\| (`.*?) \| (.*?) \|(.*)\|", LISTING)
     listed = {key: (why, instead.replace("`", "").strip()) for cell, why, instead in rows for key in cell.split(", ")}
     assert listed == {f"`{key}`": (each.why, each.instead.replace("`", "")) for key, each in keys.LEFT.items()}

@@ -108,11 +108,12 @@ def test_other_rewrites_for_each_host_are_a_question(tmp_path):
     assert topics(init(tmp_path, deployment(), service(), *tenants)) == ["exposure"]
 
 
-def test_a_redirect_is_named(tmp_path):
+def test_a_redirect_is_named_and_gets_the_waiver_that_its_release_needs(tmp_path):
     rule = {"filters": [{"type": "RequestRedirect", "requestRedirect": {"hostname": "example.com"}}]}
     redirect = thing("HTTPRoute", "www", spec={"hostnames": ["www.example.com"], "rules": [rule]})
     app = init(tmp_path, deployment(), service(), ingress(), redirect)
-    assert ("gets no route for www.example.com/" in " ".join(app.said.split()), topics(app)) == (True, [])
+    assert ("gets no route for www.example.com/" in " ".join(app.said.split()), topics(app)) == (True, ["exposure"])
+    assert "{dropped_guard: [RequestRedirect]}" in app.said
 
 
 def two_programs(folder, first, second, *more):

@@ -366,7 +366,7 @@ def test_flys_paths_may_begin_with_a_slash(tmp_path):
     text = f'{HTTP}[build]\ndockerfile = "/in/Dockerfile"\nignorefile = "/in/Dockerfile.dockerignore"'
     app = init(tmp_path, {"fly.toml": text, "in/Dockerfile": f"{DOCKERFILE}CMD litefs mount"})
     assert app.score()["metadata"]["slipway"]["build"] == {"containerfile": "in/Dockerfile"}
-    assert ("ignorefile" in app.said, "needs FUSE" in app.said) == (False, True)
+    assert ("ignorefile" in app.said, "has `litefs mount`" in app.said) == (False, True)
 
 
 @pytest.mark.parametrize("file", ["app/api/health/route.ts", "src/pages/api/health.js"])

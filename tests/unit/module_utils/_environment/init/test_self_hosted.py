@@ -61,7 +61,7 @@ def test_a_step_that_ends_is_no_service(tmp_path, seed):
     app = init(tmp_path, {"qx": step, "web": main}, {"step/Dockerfile": DOCKERFILE})
     assert [item["name"] for item in app.items()] == ["shop"]
     assert app.score()["resources"]["data"] == {"type": "volume"}
-    assert topics(app) == ["processes"] * (seed % 2)
+    assert topics(app) == ["processes"]
     assert "qx" in app.said
     if seed == 1:
         assert len(init(tmp_path / "kept", {"qx": step, "web": main}, {}, "--keep", "qx").items()) == 2

@@ -360,15 +360,6 @@ def test_only_a_branch_for_another_argument_is_skipped(tmp_path, script, is_skip
     assert (doubts(tmp_path, "./a.sh gunicorn psql", {"a.sh": f'{script}\nexec "$@"'}) == []) == is_skipped
 
 
-def test_the_answer_without_a_route_leaves_a_valid_file(tmp_path):
-    web = WEB | {"ports": ["127.0.0.1:8000:8000"], "environment": {"BASE_URL": "http://localhost:8000/a"}}
-    app = init(tmp_path, compose(web=web))
-    score = questions.merged(app.score(), asked(app)[0].answers[-1].lines)
-    del score["resources"], score["metadata"]["slipway"]["questions"]
-    (tmp_path / "shop/score.yaml").write_text(yaml.safe_dump(score))
-    assert app.score()["containers"]["web"]["variables"]["BASE_URL"] == "http://shop/a"
-
-
 @pytest.mark.parametrize(("line", "expected"), [("release: aerich upgrade", []), ("jobs: rq worker", ["exposure"])])
 def test_no_procfile_takes_the_route_away_in_silence(tmp_path, line, expected):
     app = init(tmp_path, {"Procfile": line})
@@ -380,11 +371,10 @@ def test_secrets_without_a_default_share_a_question(tmp_path):
     assert question.answers[0].lines["metadata"]["slipway"]["secrets"] == ["ONE_SECRET", "TWO_SECRET"]
 
 
-@pytest.mark.parametrize(("line", "expected"), [("JWT_KEY = read()", []), ("if a:\n  JWT_KEY = read()", ["keys"])])
-def test_a_key_that_the_chosen_settings_always_replace_needs_no_question(tmp_path, line, expected):
-    files = {"a/base.py": 'JWT_KEY = "k3Jd8sLq0Z"', "a/prod.py": f"from .base import *\n{line}\n"}
+def test_a_fixed_key_in_imported_settings_is_a_question(tmp_path):
+    files = {"a/base.py": 'JWT_KEY = "k3Jd8sLq0Z"', "a/prod.py": "from .base import *\nif a:\n  JWT_KEY = read()\n"}
     files["Dockerfile"] = f"{DOCKERFILE}ENV DJANGO_SETTINGS_MODULE=a.prod\n"
-    assert topics(init(tmp_path, files)) == expected
+    assert topics(init(tmp_path, files)) == ["keys"]
 
 
 @pytest.mark.parametrize(("value", "expected"), [("true", []), ("false", ["processes"])])
@@ -419,7 +409,7 @@ def test_the_advice_for_a_key_leaves_later_steps_a_value(tmp_path):
     start = re.search(r"RUN \w+=\w+", advice(app))[0]
     followed = init(tmp_path / "after", files | {"Dockerfile": f"{DOCKERFILE}{start} a\n"})
     assert (asked(followed), "ENV SECRET_KEY" in followed.said) == ([], False)
-    assert f"{start} python manage.py test" in followed.said
+    assert f"{start} YOUR-TESTS" in followed.said
 
 
 @pytest.mark.parametrize("folder", ["data model", "a$(b)", "it's"])
