@@ -32,7 +32,7 @@ def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
     for each in found:
         suspects = dict(_suspects(each.body, ()))
         for key, value in below(each.body, "data").items() if each.kind == "ConfigMap" else ():
-            names = [name for _, name in _variables_from(containers, each.name, key) if _is_credential(name, value)]
+            names = [name for _, name in _variables_from(containers, each.name, key) if is_credential(name, value)]
             if names:
                 suspects["data", key] = "" if key in names else names[0]
         for path, name in suspects.items():
@@ -43,7 +43,7 @@ def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
 def in_files(texts: Mapping[str, str]) -> Iterator[Finding]:
     """``texts``: the files of score.yaml by their targets. They stand in for the team's ConfigMaps and Secrets."""
     for target, text in texts.items():
-        if _is_credential(posixpath.basename(target), text):
+        if is_credential(posixpath.basename(target), text):
             yield Finding("", "", f"a value in the file for {target} {_CAUSE}", _AS_SECRET)
 
 
@@ -64,7 +64,7 @@ def without_replaced(found: Sequence[Found], setting: Setting, variables: Collec
     specs = [pods.spec(each) for each in copies if not setting.omits(each.kind, each.name)]
     for container in (container for spec in specs for container in pods.containers(spec)):
         for entry in items(container, "env"):
-            if str(entry.get("name")) in variables and _is_credential(entry["name"], entry.get("value")):
+            if str(entry.get("name")) in variables and is_credential(entry["name"], entry.get("value")):
                 _supply(container, entry["name"])
     for config_map in (each for each in copies if each.kind == "ConfigMap"):
         for key in below(config_map.body, "data"):
@@ -80,7 +80,7 @@ def _take_out(config_map: Found, key: str, specs: Sequence[Mapping[str, Any]], v
     readers = [each for each in references if each.get("name") == config_map.name and each.get("key", key) == key]
     names = {name for _, name in takers}
     is_replaced = len(takers) == len(readers) and all(name in variables for name in names)
-    if is_replaced and any(_is_credential(name, config_map.body["data"][key]) for name in (key, *names)):
+    if is_replaced and any(is_credential(name, config_map.body["data"][key]) for name in (key, *names)):
         config_map.body["data"][key] = ""
         for container, name in takers:
             _supply(container, name)
@@ -130,9 +130,9 @@ def _suspects(value: Any, path: KeyPath) -> Iterator[tuple[KeyPath, str]]:
 def _in_mapping(value: Mapping[str, Any], path: KeyPath) -> Iterator[tuple[KeyPath, str]]:
     if path and path[-1] in _OF_SETTINGS:
         texts = {key: _decoded(each) if path[-1] == "binaryData" else each for key, each in value.items()}
-        yield from (((*path, key), "") for key, text in texts.items() if _is_credential(key, text))
+        yield from (((*path, key), "") for key, text in texts.items() if is_credential(key, text))
     elif {"name", "value"} <= value.keys():
-        if _is_credential(value["name"], value["value"]):
+        if is_credential(value["name"], value["value"]):
             yield (*path, "value"), str(value["name"])
     else:
         for key, each in value.items():
@@ -145,7 +145,7 @@ def _decoded(value: object) -> str:
     return ""
 
 
-def _is_credential(name: object, value: object) -> bool:
+def is_credential(name: object, value: object) -> bool:
     if isinstance(value, bool) or not isinstance(value, str | int):
         return False
     return bool(detector.shape(str(value))) or detector.in_text(str(name), str(value)) is detector.Level.NAMED

@@ -84,8 +84,8 @@ def _has_manifests(tree: Tree, path: str) -> bool:
         return False
 
 
-def joined(folder: str, name: str) -> str:
-    return posixpath.normpath(f"{folder}/{name}")
+def joined(*parts: str) -> str:
+    return posixpath.normpath(posixpath.join(*parts))
 
 
 def _plain(tree: Tree, paths: Sequence[str]) -> Iterator[str]:
@@ -130,7 +130,7 @@ def _local_dependencies(tree: Tree, chart: str) -> Iterator[tuple[str, str]]:
         address = str(dependency.get("repository", ""))
         if address.startswith(_LOCAL):
             name = posixpath.basename(str(dependency.get("name"))).lstrip(".")
-            yield name, posixpath.normpath(posixpath.join(chart, address.removeprefix(_LOCAL)))
+            yield name, joined(chart, address.removeprefix(_LOCAL))
 
 
 def _ignored(tree: Tree, chart: str) -> list[str]:

@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.credentials import is_credential
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import VARIABLE
@@ -45,14 +45,18 @@ def replace_servers(draft: Draft, rendered: Rendered, workloads: Sequence[Found]
             draft.ask(first.file, first.title, why, f"to get that, {draft.project.for_workloads('skip', *users)}")
             continue
         omitted += alike
-        is_named = any(_names(hosts, each, rendered) for each in own)
-        has_driver = draft.source.needs(connections.KINDS[known.type].drivers)
-        if is_shared and not (is_named or has_driver or draft.source.file_with(as_a_host(hosts).pattern)):
+        if is_shared and not _is_used(draft, known, hosts, own, rendered):
             line = f"if it does, resources.NAME: {{type: {known.type}}}, and its address in a variable"
             draft.note(first.file, first.title, f"is omitted, and nothing shows that {draft.name} uses it", line)
         else:
             _replace(draft, alike, known, hosts, is_shared)
     return omitted
+
+
+def _is_used(draft: Draft, known: images.Known, hosts: set[str], own: Sequence[Found], rendered: Rendered) -> bool:
+    has_driver = draft.source.needs(connections.KINDS[known.type].drivers)
+    is_named = any(_names(hosts, each, rendered) for each in own)
+    return has_driver or is_named or bool(draft.source.file_with(as_a_host(hosts).pattern))
 
 
 def _servers(workloads: Sequence[Found], rendered: Rendered) -> list[tuple[images.Known, list[Found]]]:
@@ -163,7 +167,7 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
             given, origins = environment(container, rendered, workload.file)
             draft.given |= given if rendered.runs_ours(container) else {}
             (own if rendered.runs_ours(container) else of_other_images).update(origins)
-            written += [name for name in given if name not in origins and _is_refused(name, given[name])]
+            written += [name for name in given if name not in origins and is_credential(name, given[name])]
     for name, value in draft.given.items():
         draft.project.hidden.learn(name, value)
     draft.variables |= connections.replaced(draft, draft.given)
@@ -178,10 +182,6 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
         is_of_the_files = host.startswith(own_hosts) and ".svc" in host
         if name not in draft.variables and host and not is_of_the_files:
             variables.address(draft, name, value)
-
-
-def _is_refused(name: str, value: str) -> bool:
-    return bool(detector.shape(value)) or detector.in_text(name, value) is detector.Level.NAMED
 
 
 def _uses_of_secrets(workloads: Sequence[Found]) -> dict[str, str]:

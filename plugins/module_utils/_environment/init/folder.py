@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.do
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, SOURCE_FILES, Unreadable, read_file, without_mark
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.files import joined as joined
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
@@ -44,10 +45,6 @@ class Word(str):
 
 def place(text: object) -> str:
     return text.where if isinstance(text, Word) else ""
-
-
-def joined(*parts: str) -> str:
-    return posixpath.normpath(posixpath.join(*parts))
 
 
 def leaves(path: str) -> bool:

@@ -276,6 +276,12 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
             draft.note(each.file, each.title, "is omitted, and `service.ports` takes its place")
         else:
             draft.ask(each.file, each.title, f"is omitted: {about[0].message}")
+    _tell_findings(draft, found)
+    if not key["omit"]:
+        del key["omit"]
+
+
+def _tell_findings(draft: Draft, found: Rendered) -> None:
     findings = _findings(draft)
     dropped = [each for each in findings if each.danger == DROPPED_GUARD.name]
     ingresses.ask_who(draft, found, dropped)
@@ -285,8 +291,6 @@ def _settle(draft: Draft, found: Rendered, key: Data) -> None:
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
             draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, finding.hint)
             draft.awaits_changes |= finding.refuses
-    if not key["omit"]:
-        del key["omit"]
 
 
 def _make_safe(draft: Draft, found: Rendered, own: Sequence[Found]) -> None:

@@ -122,13 +122,22 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         missing,
         (listing.path, text) if listing and text else None,
         [] if text else missing,
-        [(each.name, name) for each in same for name in score_text.to_set(each)],
+        _secrets(same),
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
-        [each.name for each in same if "dns" in score_text.data(each).get("resources", {})],  # also by an answer
+        _routed(same),
         [(each.name, question) for each in same for question in each.questions],
         [(each.name, guess) for each in same for guess in each.guesses],
         promotion.advice(same),
     )
+
+
+def _routed(drafts: Sequence[Draft]) -> list[str]:
+    """An answer may have added a route."""
+    return [draft.name for draft in drafts if "dns" in score_text.data(draft).get("resources", {})]
+
+
+def _secrets(drafts: Sequence[Draft]) -> list[tuple[str, str]]:
+    return [(each.name, name) for each in drafts for name in score_text.to_set(each)]
 
 
 def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:
