@@ -106,7 +106,7 @@ BAD = {
     "no stage `x`": compose(build={"target": "x"}),
     "Procfile:2:": {"Procfile": "web: a\nPASSWORD=hunter22"},
     ".env:1:": {".env": "PASSWORD='hunter22"},
-    "control character": {"Procfile": "web: a\0"},
+    "control character": {"Procfile": "web: a\x01"},
     "not UTF-8": {"Procfile": b"web: \xe4"},
     "is outside": compose(build=".."),
     "extends itself": compose(extends="web"),
