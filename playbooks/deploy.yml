@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/deploy.yml -i local
-# Last stage of site.yml: releases the services and shows a summary. In a first run, observability follows the release.
+# Last stage of site.yml: releases the services and shows a summary.
 - name: Deploy the services
   hosts: all
   gather_facts: false
@@ -25,16 +25,8 @@
           when: slipway.saves_files and release_result is defined and not slipway.backups.image
           tags: backup
 
-        # A release that came before provisioning is repeated only if provisioning has changed something.
         - name: Release the services
           ansible.builtin.include_tasks: tasks/deploy/release_checkout.yml
-          when: __slipway_released_first is not defined or __slipway_repaired is defined
-          tags: release
-
-        - name: End the run, since its release has failed
-          ansible.builtin.fail:
-            msg: the release has failed; see its cause above. Provisioning found nothing to repair.
-          when: __slipway_release_failed is defined and __slipway_repaired is not defined
           tags: release
 
         # A service that fails in the embedded cluster may only show that its pod network is broken.
@@ -45,11 +37,6 @@
             - __answers | map(attribute='fails') is any
             - __kind_cluster is defined # this run has included the role
           tags: kind
-
-        - name: Ensure metrics, logs and alerts after a first release
-          ansible.builtin.include_tasks: tasks/deploy/late_observability.yml
-          when: __slipway_observes_last | default(false)
-          tags: observability
 
         - name: Remove what no revision needs any more
           ansible.builtin.import_tasks: tasks/deploy/unused.yml

@@ -19,12 +19,6 @@
     # That file lists the roles. promote.yml and rebuild.yml run it, too.
     - name: Ensure the cluster and its services
       ansible.builtin.import_tasks: tasks/provision/roles.yml
-      notify: Note that provisioning has changed something
-
-  handlers:
-    - name: Note that provisioning has changed something
-      ansible.builtin.set_fact:
-        __slipway_repaired: true
 
   post_tasks:
     - name: Save the results of the roles
@@ -37,5 +31,5 @@
 
     - name: Save the secrets and records
       ansible.builtin.import_tasks: tasks/ending/save_state.yml
-      when: __slipway_first is not defined # site.yml saves after its release
+      when: __slipway_in_site is not defined # site.yml saves after its release
       tags: always

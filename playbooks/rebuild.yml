@@ -20,7 +20,6 @@
     slipway_results:
       [registry_result, image_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result,
        release_result, backup_result]
-    __slipway_first: "{{ 'kind_result' not in __slipway_returned.results }}"
   pre_tasks:
     - name: Choose the host that acts
       ansible.builtin.import_tasks: tasks/opening/one_host.yml
@@ -87,10 +86,6 @@
       vars:
         __slipway_records: replace
       when: __rebuild.plan.fresh and ingress_provider == 'aws'
-
-    - name: Add observability after a first release
-      ansible.builtin.include_tasks: tasks/deploy/late_observability.yml
-      when: __slipway_observes_last | default(false)
 
     - name: Ensure the backups
       ansible.builtin.include_tasks: tasks/backup.yml

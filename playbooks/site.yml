@@ -13,8 +13,6 @@
   ansible.builtin.import_playbook: provision.yml
   vars:
     __slipway_in_site: true
-    # Only here it is certain that deploy.yml follows, which may then take over observability.
-    __slipway_first: "{{ 'kind_result' not in __slipway_returned.results }}"
 
 - name: Deploy the services
   ansible.builtin.import_playbook: deploy.yml

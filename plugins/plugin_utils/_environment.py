@@ -56,8 +56,7 @@ class EnvironmentLookup(LookupBase):
         names = ("slipway_reads", "ansible_check_mode", "resume")
         reads, checks, resumes = (str(value(name)).lower() in ("true", "yes") for name in names)
         tags, skipped = value("ansible_run_tags") or ("all",), value("ansible_skip_tags") or ()
-        first = bool(value("__slipway_first"))
-        return Run(tags, skipped, needs, versions, stage, first, key, reads, checks, resumes, switches)
+        return Run(tags, skipped, needs, versions, stage, key, reads, checks, resumes, switches)
 
     def environment(self, variables: Mapping[str, Any]) -> Environment:
         return once("environment", variables, partial(self._environment, variables))

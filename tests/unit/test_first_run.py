@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The order of a first run: images are built while the cluster starts, and observability follows the release."""
+"""The order of a first run: images are built while the cluster starts."""
 
 from __future__ import annotations
 
@@ -12,31 +12,11 @@ from support.tree import CHECKOUT, tasks_of
 
 MODULE = "slipway.platform.debian_image"
 COMPILER = "slipway.platform.go_program"
-SCALES = {"services": {"hello": {"autoscales": True, "resources": {}}}}
 
 
-@pytest.mark.parametrize(
-    ("given", "last"),
-    [
-        ({}, True),
-        ({"ansible_run_tags": ["kind", "observability", "release"]}, True),
-        ({"__slipway_first": False}, False),
-        ({"ansible_skip_tags": ["release"]}, False),
-        ({"ansible_run_tags": ["kind", "release"]}, False),
-        ({"observability_profile": "off"}, False),
-        ({"cluster_provider": "eks", "observability_profile": "full"}, False),
-        ({"__slipway_score": SCALES}, False),
-        ({"slipway_charts": [{"name": "cache", "chart": "charts/cache"}]}, False),
-    ],
-)
-def test_observability_follows_only_a_first_release_that_needs_no_metrics(given, last):
-    environment = Environment("local", **({"slipway_stage": "provision", "__slipway_first": True} | given))
-    assert environment.of("slipway.run.observes_last") is last
-
-
-def test_a_first_release_gets_the_address_for_spans_that_the_role_returns():
+def test_the_gateway_gets_the_address_for_spans_that_the_role_returns():
     environment = Environment("local")
-    assert environment.of("slipway.otlp") == variable("observability", "__observability_otlp")
+    assert environment.of("slipway.otlp_url").startswith(variable("observability", "__observability_otlp")["endpoint"])
 
 
 def test_each_service_with_an_address_gets_its_command():

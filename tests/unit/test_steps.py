@@ -53,7 +53,6 @@ PROVISIONED = [
     ({"backup_result": {"velero": {"schedules": ["gone"]}}}, "backup", "backup/store backup/velero"),
     ({}, "observability", "set_fact observability"),
     ({"observability_result": {"mesh": True}}, "observability", "release_needs_info set_fact observability"),
-    ({"__slipway_first": True}, "observability", "set_fact"),
     (OFF, "observability", "service_rules_info"),
     (OFF | {"observability_result": {"profile": "full"}}, "observability", "set_fact observability service_rules_info"),
 ]

@@ -8,5 +8,4 @@
     __slipway_observability_namespace: "{{ slipway.namespaces.observability }}"
     __slipway_observability_class: "{{ observability_storage_class | default('') }}"
     __slipway_observability_earlier: "{{ observability_result | default({}) }}"
-    __slipway_observes_last: "{{ slipway.run.observes_last }}"
   tags: observability

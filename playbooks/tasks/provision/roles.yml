@@ -2,11 +2,6 @@
 # The roles of provisioning, in their order. ../<role>.yml gives a role its inputs.
 # A role of your own gets such a file and an entry here. Give its tag to both: an include does not pass it on.
 # TAKES in _environment/model/needs.py makes the tag known to the first check.
-- name: Release before provisioning, if only images are new
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/provision/release_first.yml"
-  when: __slipway_in_site is defined and slipway.conditions.releases_first
-  tags: release
-
 - name: Start building the platform's images for a new cluster
   ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/provision/prefetch.yml"
   when: cluster_provider == 'kind' and kind_result is not defined and not ansible_check_mode
@@ -129,12 +124,7 @@
 
 - name: Ensure metrics, logs and alerts
   ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/observability.yml"
-  when: slipway.conditions.has_observability and not slipway.run.observes_last
-  tags: observability
-
-- name: Leave metrics, logs and alerts for after a first release
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/provision/observability_facts.yml"
-  when: slipway.run.observes_last
+  when: slipway.conditions.has_observability
   tags: observability
 
 - name: Name the rules that nothing evaluates

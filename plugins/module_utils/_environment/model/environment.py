@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
@@ -365,15 +364,10 @@ class Environment:
         return f"observe.{self.settings.slipway_domain}"
 
     @property
-    def otlp(self) -> dict[str, Any]:
-        """The receiver of spans, as in the result of the role observability. The gateway and a first release need it before that role has run."""
-        namespace, labels = self.namespaces["observability"], {NAME: "otlp", COMPONENT: "observability"}
-        runs = self.observed or (self.settings.has_stack and self.settings.observability_otlp)
-        return {"endpoint": f"http://otlp.{namespace}.svc:4318", "port": 4318, "namespace": namespace, "pod_labels": labels} if runs else {}
-
-    @property
     def otlp_url(self) -> str:
-        return str(self.otlp.get("endpoint", ""))
+        """The receiver of spans. The gateway needs its address before the role observability has run."""
+        runs = self.observed or (self.settings.has_stack and self.settings.observability_otlp)
+        return f"http://otlp.{self.namespaces['observability']}.svc:4318" if runs else ""
 
     @property
     def hosts(self) -> list[str]:

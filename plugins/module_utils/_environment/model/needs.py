@@ -41,7 +41,7 @@ _OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "
 """The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
 
 _BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVERS}
-_MARKS = ("allowed", "deploys", "released_first")
+_MARKS = ("allowed", "deploys")
 _OF_A_PROMOTION = ("cluster_result", "registry_result", "postgres_result", "secrets_result", "ingress_result")
 
 
@@ -61,15 +61,11 @@ class Switches:
     offline: bool = False
     migrate_again: Sequence[str] = ()
     refresh: Sequence[str] = ()
-    has_lease: bool = False
-    observes_last: bool = False  # provisioning has left observability for the end of the run
-    released_first: bool = False  # the release came before provisioning
 
     @classmethod
     def read(cls, value: Value, is_set: Callable[[str], bool]) -> Switches:
         options = {name: is_on(value(name)) for name in ("rollback", "take_over", "checkout", "provision")}
         marks = {name: is_set(f"__slipway_{name}") for name in _MARKS}
-        lease = value("__slipway_lease") or {}
         return cls(
             **options,
             **marks,
@@ -79,8 +75,6 @@ class Switches:
             offline=is_on(value("slipway_offline")),
             migrate_again=_names(value("migrate_again")),
             refresh=_names(value("refresh")),
-            has_lease=bool(lease.get("held")),
-            observes_last=is_on(value("__slipway_observes_last")),
         )
 
     @property
@@ -102,8 +96,8 @@ def _names(value: object) -> tuple[str, ...]:
 class Run:
     """A run of ansible-playbook. ``needs``: results that a playbook other than site.yml needs; None for site.yml, where the needs of its roles apply.
 
-    ``versions``: versions and tags from the inventory and the command line. ``stage``: the first one of the run. ``first``: it is a run of site.yml
-    that found no embedded cluster, so no release can be running. ``key``: the file with a person's key for the backups.
+    ``versions``: versions and tags from the inventory and the command line. ``stage``: the first one of the run.
+    ``key``: the file with a person's key for the backups.
     ``reads``: it changes nothing. ``checks``: it has ``--check``. ``resumes``: a schedule has started it, to go on with a promotion.
     """
 
@@ -112,7 +106,6 @@ class Run:
     needs: Sequence[str] | None = None
     versions: Mapping[str, Any] = field(default_factory=dict)
     stage: str = "build"
-    first: bool = False
     key: str = ""
     reads: bool = False
     checks: bool = False
@@ -199,16 +192,6 @@ class Run:
     def must_save(self, environment: Environment) -> bool:
         """Whether the run fails if it can't save the state. A cluster that pulls its state may be out of reach."""
         return self.row.unsaved == "fails" or (self.row.unsaved == "fails unless pulled" and not environment.tree)
-
-    def observes_last(self, environment: Environment) -> bool:
-        """Whether observability comes after the release, so that the services answer minutes sooner.
-
-        A first release is not judged by metrics. Autoscalers need them from the start, and charts may bring some.
-        """
-        settings = environment.settings
-        scales = settings.slipway_charts or any(service.get("autoscales") for service in (environment.score.get("services") or {}).values())
-        both = {"observability", "release"} <= set(replace(self, stage="build").roles)
-        return self.first and both and settings.runs_cluster and environment.observed and not scales
 
     def keeping(self, results: Results, in_mesh: Sequence[str] = ()) -> list[str]:
         """Return the roles, among those that the tags select, that keep something only for a release. ``in_mesh``: those that keep their pods there."""

@@ -157,8 +157,7 @@ class PromotionSettings:
         """Return the option ``scope`` of the modules ``serving_*``."""
         environment, settings, run = self.environment, self.environment.settings, self.run
         kept = "checkout" if run.switches.checkout else "keep"
-        releases = run.stage == "deploy" or run.switches.released_first
-        tags = releases and not environment.kept["all"]
+        tags = run.stage == "deploy" and not environment.kept["all"]
         return {
             "namespace": settings.slipway_namespace,
             "project_dir": settings.slipway_project_dir,

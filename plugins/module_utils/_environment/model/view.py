@@ -59,10 +59,10 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_resources(environment),
         **_services(environment),
         **_observability(environment),
-        "telemetry": _telemetry(environment, run),
+        "telemetry": environment.results.of("observability").get("otlp", {}),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
         "standby_region": settings.standby_region,
-        "conditions": conditions.view(environment, run),
+        "conditions": conditions.view(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -120,7 +120,6 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "refresh": list(run.switches.refresh),
         "migrate_again": list(run.switches.migrate_again),
         "purpose": state_backend.purpose(run),
-        "observes_last": run.observes_last(environment),
         "keeping": run.keeping(environment.results, mesh.leaving(environment)),
         "absent": run.absent(settings, environment.results),
         "missing": missing,
@@ -218,15 +217,7 @@ def _observability(environment: Environment) -> dict[str, Any]:
         "observed": environment.observed,
         "watched": environment.watched,
         "otlp_url": environment.otlp_url,
-        "otlp": environment.otlp,
     }
-
-
-def _telemetry(environment: Environment, run: Run) -> Mapping[str, Any]:
-    """Return the receiver of spans for a release. In a first run, its role may come later."""
-    expected = environment.otlp if run.switches.observes_last else {}
-    receiver: Mapping[str, Any] = environment.results.of("observability").get("otlp", expected)
-    return receiver
 
 
 def _account(settings: Settings) -> dict[str, Any]:
