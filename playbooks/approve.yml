@@ -21,6 +21,9 @@
     slipway.platform.promotion_waiting: "{{ __promotion.waiting }}"
   vars:
     slipway_stage: approve
+    __any_role: true
+    __lists_plans: "{{ plan is not defined }}"
+    __signs: person
   tasks:
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/opening/quick.yml

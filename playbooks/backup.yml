@@ -7,6 +7,8 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: backup
+    __if_asleep: "{{ 'goes on' if slipway_reads else 'wakes' }}"
+    __save_required: true
     slipway_needs: [cluster_result]
     slipway_reads: "{{ list | default(false) | bool }}"
   pre_tasks:

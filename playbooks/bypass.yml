@@ -17,6 +17,8 @@
       aws_profile: "{{ slipway.aws.profile }}"
   vars:
     slipway_stage: bypass
+    __any_role: true
+    __signs: person
   tasks:
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/opening/quick.yml

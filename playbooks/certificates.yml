@@ -47,6 +47,9 @@
   vars:
     __certificates_set: *set
     slipway_stage: certificates
+    __if_asleep: goes on # schedules run it all night, and a renewal wakes the environment itself
+    __first_check: {further_roles: [registry, ingress, postgres], on_nodes: true}
+    __lists_certificates: true
     slipway_needs: []
     slipway_reads: "{{ renew is not defined }}"
     slipway_results: [registry_result, ingress_result, postgres_result]

@@ -15,6 +15,7 @@
       resource: "{{ resource | default('') }}"
   vars:
     slipway_stage: clone
+    __if_asleep: wakes
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services

@@ -9,6 +9,7 @@
     group/slipway.platform.aws: "{{ slipway.aws }}"
   vars:
     slipway_stage: delete
+    __if_asleep: wakes
     slipway_needs: [cluster_result]
     __unused_delete: {database: "{{ database | default('') }}", volume: "{{ volume | default('') }}"}
   pre_tasks:

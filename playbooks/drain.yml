@@ -9,6 +9,7 @@
     group/slipway.platform.k8s: {kubeconfig: "{{ slipway.kubeconfig }}"}
   vars:
     slipway_stage: drain
+    __if_asleep: goes on
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services

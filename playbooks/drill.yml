@@ -9,6 +9,7 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: drill
+    __if_asleep: wakes
     slipway_needs: [cluster_result]
     slipway_reads: true
   module_defaults:

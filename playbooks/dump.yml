@@ -9,6 +9,7 @@
     group/slipway.platform.aws: "{{ slipway.aws }}"
   vars:
     slipway_stage: dump
+    __if_asleep: stops # without the Lease, it can't wake the databases
   tasks:
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/opening/quick.yml

@@ -10,6 +10,9 @@
     group/slipway.platform.aws: "{{ slipway.aws }}"
   vars:
     slipway_stage: guests
+    __if_asleep: wakes
+    __first_check: {further_roles: [ingress]}
+    __save_required: false
     slipway_needs: [kind_result, registry_result, ingress_result]
     slipway_results: [guests_result, ingress_result]
   tasks:

@@ -18,6 +18,7 @@
       file: "{{ file | default('') }}"
   vars:
     slipway_stage: load
+    __if_asleep: wakes
     slipway_needs: [cluster_result, postgres_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services

@@ -11,7 +11,7 @@
 - name: Promote images into the next environment
   hosts: all
   gather_facts: false
-  vars_files: [vars.yml]
+  vars_files: [vars.yml, vars/promote.yml]
   vars:
     slipway_stage: promote
     slipway_results: [release_result]
@@ -29,8 +29,7 @@
     slipway.platform.image_import: "{{ __promotion.tagged }}"
   tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
-      vars: {__slipway_problems: "{{ lookup('slipway.platform.promotion', 'first') }}"}
+      ansible.builtin.import_tasks: tasks/opening/promote.yml
 
     - name: Plan the promotion, and ask every gate
       ansible.builtin.import_tasks: tasks/promote/plan.yml
@@ -48,7 +47,7 @@
       ansible.builtin.import_tasks: tasks/promote/wait.yml
 
     - name: Take the Lease from another run, now that the rollback is allowed
-      ansible.builtin.import_tasks: tasks/state/lease.yml
+      ansible.builtin.include_tasks: tasks/state/lease.yml
       when: take_over | default(false) | bool
 
     - name: Provision what the version needs

@@ -16,6 +16,9 @@
       services: "{{ slipway_services }}"
   vars:
     slipway_stage: rebuild
+    __if_asleep: wakes
+    __reads_nodes: true
+    __restores: true
     rollout: full # no old version runs, with which steps could compare it
     slipway_results:
       [registry_result, image_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result,
@@ -37,23 +40,80 @@
       when: service is not defined
 
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/opening/rebuild.yml
 
   tasks:
     - name: Ensure the certificates of the local services
-      slipway.platform.local_ca:
-        path: "{{ slipway_state_dir }}/tls"
-        certificates: "{{ slipway.certificates }}"
+      ansible.builtin.import_tasks: tasks/local_ca.yml
 
     - name: Ensure the registry
       ansible.builtin.include_tasks: tasks/registry.yml
       when: not slipway.guest_of
 
-    - name: Ensure the cluster, its services and their data
-      ansible.builtin.import_tasks: tasks/provision/roles.yml
+    - name: Ensure the kind cluster
+      ansible.builtin.include_tasks: tasks/kind.yml
+      when: slipway.runs_cluster
+
+    - name: Ensure the EKS cluster
+      ansible.builtin.include_tasks: tasks/eks.yml
+      when: cluster_provider == 'eks'
+
+    - name: Check that the cluster is ready for the other roles
+      ansible.builtin.include_tasks: tasks/provision/cluster_ready.yml
+
+    - name: Bring back the secrets and records
+      slipway.platform.backup_rebuild:
+        step: records
+
+    - name: Ensure the backup storage
+      ansible.builtin.include_tasks: tasks/provision/backup_store.yml
+      when: slipway.backups | length > 0
+
+    - name: Ensure Istio before the gateway joins the mesh
+      ansible.builtin.include_tasks: tasks/charts.yml
+      vars: {__slipway_charts_only: "{{ slipway.mesh.first }}"}
+      when: slipway.mesh.first | length > 0
+
+    - name: Ensure the gateway
+      ansible.builtin.import_tasks: tasks/ingress.yml
+      vars: {__slipway_records: "{{ 'keep' if __rebuild.plan.fresh else 'add' }}"}
+
+    - name: Ensure the PostgreSQL databases
+      ansible.builtin.import_tasks: tasks/postgres.yml
       vars:
-        __slipway_postgres_restore: "{{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}"
-        __slipway_records: "{{ 'keep' if __rebuild.plan.fresh else 'add' }}"
+        __slipway_postgres_restore: >-
+          {{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}
+
+    - name: Check the isolation of logins
+      ansible.builtin.import_tasks: tasks/checks/logins.yml
+
+    - name: Ensure the other servers
+      ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
+      loop: "{{ slipway.servers }}"
+      loop_control: {loop_var: __slipway_server}
+
+    - name: Ensure the secrets
+      ansible.builtin.import_tasks: tasks/secrets.yml
+
+    # Before the charts, because one of them may pull the services into the cluster.
+    - name: Bring back the data
+      ansible.builtin.include_tasks: tasks/rebuild/data.yml
+
+    - name: Ensure the charts
+      ansible.builtin.include_tasks: tasks/charts.yml
+      when: slipway.conditions.has_charts
+
+    - name: Ensure the location and the schedules of Velero
+      ansible.builtin.include_tasks: tasks/provision/velero.yml
+      vars: {__velero_required: false} # the services must come back without it
+      when: slipway.conditions.has_velero
+
+    - name: Ensure metrics, logs and alerts
+      ansible.builtin.include_tasks: tasks/observability.yml
+      when: slipway.conditions.has_observability
+
+    - name: Check the rules and the autoscalers
+      ansible.builtin.import_tasks: tasks/checks/monitoring.yml
 
     - name: Ensure the released images
       slipway.platform.backup_rebuild:

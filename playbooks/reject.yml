@@ -11,6 +11,8 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: reject
+    __any_role: true
+    __signs: person
     __lifts: "{{ lift | default(false) | string | lower in ['true', 'yes'] }}"
   module_defaults:
     slipway.platform.promotion_statement:

@@ -8,6 +8,11 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: render
+    __if_asleep: goes on
+    __applies_score: true
+    __first_check: {further_roles: [release], prerequisites: [services], refuses_questions: true, offline: true}
+    __needs_ledger: true
+    __scope_purpose: render
     slipway_reads: true
     slipway_offline: true
     slipway_needs: [cluster_result, registry_result, postgres_result, secrets_result, ingress_result]

@@ -12,6 +12,8 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: restore
+    __if_asleep: wakes
+    __restores: true
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Choose the host that acts

@@ -8,6 +8,8 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: rollback
+    __if_asleep: goes on # it wakes around its release, so that the version which it removes never starts
+    __save_required: false
     slipway_needs: [cluster_result]
     # The modules refuse "", but would take a null for an option that is not set.
     __slipway_revision: "{{ '' if revision | default('') is none else revision | default('previous') }}"
@@ -30,7 +32,7 @@
       migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/opening/rollback.yml
 
     - name: Check that runs release the services
       ansible.builtin.assert:

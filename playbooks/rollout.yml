@@ -8,6 +8,9 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: rollout
+    __if_asleep: goes on # schedules run it all night
+    __save_required: false
+    __signs: environment
     slipway_reads: "{{ rollout is defined }}"
     slipway_needs: [cluster_result, ingress_result]
     __built_in: "{{ registry_result.host | default('') }}"

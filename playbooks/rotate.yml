@@ -9,6 +9,7 @@
     group/slipway.platform.aws: "{{ slipway.aws }}"
   vars:
     slipway_stage: rotate
+    __if_asleep: wakes
     slipway_needs: [cluster_result, postgres_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services

@@ -11,6 +11,8 @@
     group/slipway.platform.aws: "{{ slipway.aws }}"
   vars:
     slipway_stage: authority
+    __if_asleep: wakes
+    __first_check: {further_roles: [registry, kind, ingress, postgres, secrets, release], on_nodes: true}
     slipway_needs: [cluster_result, registry_result, ingress_result, postgres_result, secrets_result, release_result]
     slipway_results: [registry_result, kind_result, ingress_result, postgres_result, secrets_result, release_result]
     __slipway_all_steps: [begin, switch, end]

@@ -18,6 +18,8 @@
       tools_namespace: "{{ slipway.namespaces.postgres }}"
   vars:
     slipway_stage: run
+    __any_role: true
+    __if_asleep: stops # without the Lease, it can't wake the services
   tasks:
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/opening/quick.yml

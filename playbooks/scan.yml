@@ -8,6 +8,7 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: scan
+    __signs: environment
     slipway_reads: true
   tasks:
     - name: Check the inventory and the report, and read the results of the roles

@@ -18,6 +18,8 @@
       service: "{{ service | default('') }}"
   vars:
     slipway_stage: secret
+    __if_asleep: "{{ 'goes on' if slipway_reads else 'wakes' }}"
+    __first_check: {further_roles: [secrets]}
     slipway_needs: []
     slipway_results: [secrets_result]
     slipway_reads: "{{ list | default(false) | bool }}"

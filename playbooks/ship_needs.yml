@@ -6,6 +6,8 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: ship_needs
+    __any_role: true
+    __scope_purpose: foresee
   tasks:
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/opening/quick.yml
@@ -16,6 +18,7 @@
 
     - name: Read the services
       ansible.builtin.import_tasks: tasks/checks/score.yml
+      vars: {__refuses_questions: true}
 
     - name: Find the secrets without a value
       slipway.platform.own_secret_info:

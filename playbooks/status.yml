@@ -10,6 +10,7 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: status
+    __any_role: true
     slipway_reads: true
   tasks:
     - name: Check the inventory and the report, and read the results of the roles

@@ -3,7 +3,7 @@
 slipway: "{{ lookup('slipway.platform.environment') }}"
 
 # Files of tasks name each other by absolute paths. Ansible would also look for a relative one among the user's files.
-__slipway_playbooks: "{{ lookup('slipway.platform.environment', 'playbooks') }}"
+__tasks: "{{ lookup('slipway.platform.environment', 'tasks') }}"
 
 # The acting host may be one of the team's servers. It only lends its variables: every task runs on the controller.
 ansible_connection: local
@@ -24,6 +24,27 @@ __slipway_sleep: "{{ slipway.sleep.options | combine({'home': slipway.home}) }}"
 # Registries, policy and ledger, from the inventory's promotion_*.
 __promotion: "{{ lookup('slipway.platform.promotion', 'settings') }}"
 # The key that signs: promotion_signer, or -e signer=ada [-e key=FILE]. Its password comes from SLIPWAY_KEY_PASSWORD.
-__signer: "{{ lookup('slipway.platform.promotion', 'signer') }}"
+__signer: "{{ lookup('slipway.platform.promotion', 'signer', owner=__signs | default('')) }}"
 # The option scope of the modules serving_*, which keep promoted services as they are, and rejected images from users.
-__slipway_scope: "{{ lookup('slipway.platform.promotion', 'scope') }}"
+__slipway_scope: >-
+  {{ lookup('slipway.platform.promotion', 'scope',
+            purpose=__scope_purpose | default(''), tag=__release_tag | default('')) }}
+
+# A takeover ends another run, so a playbook first makes sure that its rollback is allowed.
+__takes_lease: >-
+  {{ slipway.home | length > 0 and not __slipway_lease.held | default(false)
+     and not (ansible_check_mode or slipway_reads | default(false) or take_over | default(false) | bool) }}
+# Open questions in a score.yaml stop a release, but no rollback or repair.
+__refuses_questions: >-
+  {{ __applies_score | default(false) and 'release' in slipway.roles and not rollback | default(false) | bool }}
+
+# A play sets these for the shared tasks:
+#   slipway_stage     its name, for the line of progress and for those who wait for its Lease
+#   slipway_needs     the results that it needs
+#   slipway_results   the results that it saves
+#   slipway_reads     it changes nothing, and takes no Lease
+#   __any_role        people below admin may begin it, with their own kubeconfig
+#   __applies_score   it releases what score.yaml says now, so it shows the warnings about that file
+#   __if_asleep       it wakes a sleeping environment, stops, or goes on
+#   __signs           whose key -e signer names: that of the environment, or of a person
+# Each other input is named at the top of the file of tasks that takes it.

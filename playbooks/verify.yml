@@ -10,6 +10,7 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: verify
+    __if_asleep: wakes
     slipway_needs: [cluster_result, registry_result, ingress_result, release_result]
     __services: "{{ slipway.services | selectattr('name', 'eq', service) if service is defined else slipway.services }}"
     __unfinished: "{{ slipway.tree | length == 0 and __running.revisions[-1:] | map(attribute='status') == ['pending'] }}"

@@ -8,6 +8,8 @@
   vars_files: [vars.yml]
   vars:
     slipway_stage: waiting
+    __any_role: true
+    __lists_plans: true
   tasks:
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/opening/quick.yml

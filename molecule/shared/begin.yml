@@ -4,7 +4,9 @@
 - name: Begin the stage
   ansible.builtin.include_tasks: ../../playbooks/tasks/opening/full.yml
   vars:
-    slipway_stage: molecule
+    slipway_needs: []
+    __first_check: {roles: "{{ slipway.roles }}", prerequisites: [services], mounts_backups: true}
+    __applies_score: true
     slipway_reads: true # no Lease: the scenarios stop and replace their cluster
 
 - name: Ensure the certificates of the local services

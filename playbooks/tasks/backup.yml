@@ -1,11 +1,11 @@
 ---
 - name: Ensure the image with restic
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/deploy/backup_image.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/deploy/backup_image.yml"
   when: slipway.saves_files
   tags: backup
 
 - name: Ensure that the cluster admits the image with restic before the CronJobs name it
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/admission.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/deploy/admission.yml"
   when: slipway.saves_files
   tags: backup
 

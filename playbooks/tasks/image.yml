@@ -11,7 +11,7 @@
     image_services: "{{ slipway.builds }}"
     image_tagged: "{{ slipway.tagged }}"
     image_lock_file: "{{ slipway.images_lock }}"
-    image_refresh: "{{ slipway.run.refresh }}"
+    image_refresh: "{{ slipway.refresh }}"
     image_project_dir: "{{ slipway_project_dir }}"
     image_record_dir: "{{ slipway.state_dir }}/images"
     image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"

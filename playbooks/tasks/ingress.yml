@@ -1,6 +1,6 @@
 ---
 - name: Find out whether the role's pods must stay in the mesh
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/provision/mesh_needed.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/mesh_needed.yml"
   when: ingress_result.mesh | default(false, true) and not slipway.mesh.joins
   tags: ingress
 
@@ -50,7 +50,7 @@
 # If the chart fails next, a run without the option must know what to undo.
 - name: Save the owner of the DNS records
   ansible.builtin.include_tasks:
-    file: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
+    file: "{{ __tasks }}/ending/save_results.yml"
     apply: {tags: ingress}
   vars:
     slipway_results: [ingress_result]

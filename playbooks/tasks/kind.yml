@@ -1,4 +1,9 @@
 ---
+- name: Start building the platform's images for a new cluster
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/prefetch.yml"
+  when: kind_result is not defined and not ansible_check_mode
+  tags: kind
+
 - name: Ensure the kind cluster
   ansible.builtin.import_role:
     name: slipway.platform.kind

@@ -1,11 +1,11 @@
 ---
 - name: Find out whether the role's pods must stay in the mesh
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/provision/mesh_needed.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/mesh_needed.yml"
   when: observability_result.mesh | default(false, true) and not slipway.mesh.joins
   tags: observability
 
 - name: Read the settings of metrics and logs
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/provision/observability_facts.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
 
 - name: Ensure metrics, logs and alerts
   ansible.builtin.import_role:

@@ -1,6 +1,6 @@
 ---
 - name: Choose the RDS instance
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/provision/rds_name.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/rds_name.yml"
   when: postgres_provider == 'rds'
   tags: postgres
 

@@ -32,13 +32,13 @@
         # Nothing may keep a rollback waiting.
         release_backups: >-
           {{ lookup('slipway.platform.site') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
-        release_migrate_again: "{{ slipway.run.migrate_again }}"
+        release_migrate_again: "{{ slipway.migrate_again }}"
         release_migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
         release_psql: "{{ slipway.psql }}"
         release_tools: "{{ slipway.tools }}"
         release_links: "{{ slipway.follows_links }}"
         release_undo: "{{ not rollback | default(false) | bool }}"
-        release_restoring: "{{ rollback | default(false) | bool or not slipway.run.advises }}"
+        release_restoring: "{{ rollback | default(false) | bool or not __applies_score | default(false) }}"
         release_scope: "{{ __slipway_scope }}"
         release_admission: "{{ slipway.admission }}"
         release_mesh: "{{ slipway.mesh.release }}"
@@ -59,23 +59,23 @@
       tags: release
   always:
     - name: Ensure that the cluster admits no image of a failed release
-      ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/admission.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/deploy/admission.yml"
       when: __release | default({}) is failed
 
     # A cluster that pulls its state runs the release later, so verify.yml does this.
     - name: Tell the registry what runs
-      ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/publish_serving.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/deploy/publish_serving.yml"
       when:
         - __tree | default(slipway.tree) | length == 0
         - __signer | length > 0 or promotion_moving_tags is defined or __release_leaving.published | default([]) != []
 
 - name: Check the autoscalers
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/autoscalers.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/autoscalers.yml"
   tags: release
 
 - name: End the run if the rollout continues later
   ansible.builtin.include_tasks:
-    file: "{{ __slipway_playbooks }}/tasks/deploy/rollout_waits.yml"
+    file: "{{ __tasks }}/deploy/rollout_waits.yml"
     apply: {tags: release}
   vars:
     __waits: "{{ release_result.rollout | default({}) }}"

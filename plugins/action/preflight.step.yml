@@ -49,6 +49,10 @@ options:
       - Probable mistakes, such as a misspelt name, are findings unless the waiver C(doubtful_setting) names them.
     type: bool
     default: false
+  restoring:
+    description: Whether the run brings back what has run before. A probable mistake in O(inventory) is then a warning.
+    type: bool
+    default: false
   roles:
     description:
       - Roles of this collection whose inputs to validate, with O(inventory). A value that Ansible's validation of the

@@ -43,7 +43,6 @@ from ansible.template import Templar
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full, is_forbidden
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import stage
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import keep, page
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.board import board
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.cause import cause, log
@@ -74,8 +73,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_play_start(self, play: Play) -> None:
         self._play, self._looked = play, bool(self._environment)
-        name = str(play.get_vars().get("slipway_stage") or "")
-        self._recorder.stage(name if name and stage(name).titled else str(play.get_name()))
+        self._recorder.stage(str(play.get_name()))
 
     def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:  # noqa: ARG002
         role = task._role.get_name() if task._role else ""

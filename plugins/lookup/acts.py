@@ -12,6 +12,7 @@ description:
   - Of all hosts of the play that have the same C(slipway_environment), one acts. That is the first with a local
     connection, or else the first.
   - None acts after a check has found that this user may not read the environment's state.
+  - With C(lists_certificates=true), it warns of lists of certificates that only another host has.
 """
 
 EXAMPLES = r"""
@@ -44,7 +45,7 @@ class LookupModule(LookupBase):
             return [False]
         # It includes the hosts that have failed, so no other host goes on in their place.
         names = tuple(variables["ansible_play_hosts_all"])
-        lists_certificates = variables.get("slipway_stage") == "certificates"
+        lists_certificates = options.get("lists_certificates")
         if len(names) == 1 and not lists_certificates:
             return [True]
         if names not in _ACTING:

@@ -10,9 +10,10 @@ short_description: Return the environment of the inventory as a single value
 description:
   - Reads the settings of the inventory and the results of the roles that have run, and returns the values that the playbooks derive from them.
   - The value is computed at each use, so it always includes the results of the roles that ran before.
-  - With the term V(prerequisites), it returns that option of the step C(preflight) instead.
-  - With the term V(claims), it returns the option C(wanted) of the step C(aws_ownership).
-  - With the term V(playbooks), it returns the folder of the collection's playbooks.
+  - It is the same in every playbook.
+  - With the term V(claims) and a list of C(roles), it returns the AWS resources that these would create.
+    C(with_hosts=false) leaves out the DNS records. The term V(cluster_claim) returns only the cluster.
+  - With the term V(tasks), it returns the folder of the playbooks' files of tasks.
 # Without this key, Ansible parses this text again at each use.
 options: {}
 """
@@ -33,14 +34,13 @@ _value:
 
 import os
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict
 from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import claims, prerequisites
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import claims
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup, once
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
@@ -50,30 +50,20 @@ _NEEDS_ALWAYS = "the tag always has the checks and the Lease, which every role n
 
 
 class LookupModule(EnvironmentLookup):
-    def run(self, terms: Sequence[str], variables: Mapping[str, Any], **_: Any) -> list[Any]:
-        if list(terms) == ["playbooks"]:
-            return [str(ROOT / "playbooks")]
-
-        if list(terms) == ["prerequisites"]:
-            value = partial(self._if_known, variables)
-            listed = prerequisites.of(self.environment(variables), self.this_run(variables), value)
-            return [[asdict(prerequisite) for prerequisite in listed]]
+    def run(self, terms: Sequence[str], variables: Mapping[str, Any], **given: Any) -> list[Any]:
+        if list(terms) == ["tasks"]:
+            return [str(ROOT / "playbooks/tasks")]
 
         if list(terms) == ["claims"]:
-            value = partial(self._if_known, variables)
-            return [claims.of(self.environment(variables), self.this_run(variables), value)]
+            return [claims.of(self.environment(variables), value=partial(self.if_known, variables), **given)]
+
+        if list(terms) == ["cluster_claim"]:
+            return [claims.of_cluster(self.environment(variables))]
 
         def derived() -> dict[str, Any]:
-            run = self.this_run(variables)
-            if "always" in run.skipped and run.stage in STAGES:
+            command_line = CommandLine.read(partial(self.value, variables))
+            if "always" in command_line.skipped and "__tasks" in variables:
                 raise AnsibleError(_NEEDS_ALWAYS)
-            return view(self.environment(variables), run, os.environ, started().command, started().door())
+            return view(self.environment(variables), command_line, os.environ, started().command, started().door())
 
         return [once("view", variables, derived)]
-
-    def _if_known(self, variables: Mapping[str, Any], name: str) -> Any:
-        """A template that fails must stop only the runs that use it, and their task shows the error."""
-        try:
-            return self.value(variables, name)
-        except AnsibleError:
-            return None

@@ -11,10 +11,10 @@ description:
   - Reads the inventory's inputs for the roles that provision, and the resources that the services ask for.
   - The result is the same on every machine. An encrypted value appears as a digest of its encrypted text, and a template with a lookup as its source.
 options:
-  selected:
-    description: Whether to return only the parts that this run applies, by its stages and tags.
-    type: bool
-    default: false
+  roles:
+    description: The roles that have run. Only the parts that they have applied are returned.
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -34,19 +34,24 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import infrastructure
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 from ansible_collections.slipway.platform.plugins.plugin_utils._shown import Shown
 
 
 class LookupModule(EnvironmentLookup):
-    def run(self, terms: Sequence[str], variables: Mapping[str, Any], selected: bool = False, **_: Any) -> list[dict[str, dict[str, str]]]:
+    def run(
+        self,
+        terms: Sequence[str],
+        variables: Mapping[str, Any],
+        roles: Sequence[str] | None = None,
+        **_: Any,
+    ) -> list[dict[str, dict[str, str]]]:
         # An unknown setting must never equal the recorded one, or a plan would hide its change.
-        shown = Shown(variables, lambda template: self.value({"template": template}, "template"), "(hidden)" if selected else "(unknown)")
+        unknown = "(unknown)" if roles is None else "(hidden)"
+        shown = Shown(variables, lambda template: self.value({"template": template}, "template"), unknown)
         parts = infrastructure.settings(self.environment(variables), shown, Path(__file__).parents[2] / "roles")
-        if not selected:
+        if roles is None:
             return [parts]
-        tags, skipped, stages = (self.value(variables, name) for name in ("ansible_run_tags", "ansible_skip_tags", "__slipway_stages"))
-        roles = set(Run(tags, skipped, stage=stages[0]["name"]).roles)
-        whole = roles >= set(infrastructure.ROLES) - {"registry"}
-        return [{part: values for part, values in parts.items() if part in roles or (whole and part == infrastructure.COMMON)}]
+        is_whole = set(roles) >= set(infrastructure.ROLES) - {"registry"}
+        applied = {*roles, *([infrastructure.COMMON] if is_whole else [])}
+        return [{part: values for part, values in parts.items() if part in applied}]

@@ -54,19 +54,21 @@ class LookupModule(EnvironmentLookup):
         if term == "person":  # attest.yml may have no inventory
             return promotion_settings.typed_signer(value, False, os.environ)
         if term == "signer":
-            return promotion_settings.signer(value, str(value("slipway_stage")), os.environ)
-        settings = promotion_settings.PromotionSettings(self.environment(variables), self.this_run(variables), value)
+            return promotion_settings.signer(value, given.get("owner", ""), os.environ)
+        settings = promotion_settings.PromotionSettings(self.environment(variables), value)
 
         def promotion() -> Promotion:
             return Promotion(Request.read(value), settings, Progress.read(value))
 
         def planning() -> dict[str, Any]:
-            return promotion().planning(self._part("signer", variables, {}), value("__slipway_user"))
+            signer = promotion_settings.signer(value, "environment", os.environ)
+            return promotion().planning(signer, value("__slipway_user"))
 
         callbacks = constants.CALLBACKS_ENABLED  # type: ignore[attr-defined]
         parts: dict[str, Callable[[], Any]] = {
             "settings": settings.view,
-            "scope": lambda: settings.scope(Request.read(value).scope(settings) if settings.run.promotes else {}),
+            "scope": partial(_scope, settings, **given),
+            "ready_images": partial(settings.ready_images, **given),
             "approved": lambda: Request.read(value).named() | {"requester": ""},
             "questions": settings.about_questions,
             "ledger": settings.ledger_options,
@@ -85,3 +87,8 @@ class LookupModule(EnvironmentLookup):
             "ending": lambda: promotion().ending(),
         }
         return parts[term]()
+
+
+def _scope(settings: promotion_settings.PromotionSettings, purpose: str = "", tag: str = "") -> dict[str, Any]:
+    request = Request.read(settings.value).scope(settings) if purpose == "promote" else {}
+    return settings.scope(request, purpose, tag)

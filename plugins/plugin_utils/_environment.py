@@ -12,15 +12,14 @@ from typing import Any, TypeVar
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.plugins.lookup import LookupBase
 from ansible.template import Templar
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import stages
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, Switches
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import VERSIONS, Settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import own_kubeconfig
 from ansible_collections.slipway.platform.plugins.plugin_utils._shown import is_typed_template
 
 Derived = TypeVar("Derived")
+_FROM_GIT = ("version", "candidate", "requester", "commit")
 _LATEST: dict[str, tuple[dict[str, Any], Any]] = {}
 
 
@@ -40,24 +39,6 @@ def _identical(before: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
 
 
 class EnvironmentLookup(LookupBase):
-    def this_run(self, variables: Mapping[str, Any]) -> Run:
-        value = partial(self.value, variables)
-        stage = str(value("slipway_stage"))
-        promoted = ("version", "candidate") if stage == "promote" else ()
-        for name in (*promoted, "requester", "commit") if promoted else ():
-            if is_typed_template(variables.get(name)):
-                cause = "which is not evaluated because it may come from git"
-                raise AnsibleError(f"-e {name} contains a template, {cause}: write the value itself")
-        versions = {name: found for name in (*VERSIONS, *promoted) if (found := value(name))}
-        switches = Switches.read(value, variables.__contains__)
-        needs = switches.promotion_needs if promoted else value("slipway_needs")
-        # With a signer, it is the key that signs.
-        key = "" if "signer" in variables or promoted else str(value("key") or "")
-        names = ("slipway_reads", "ansible_check_mode", "resume")
-        reads, checks, resumes = (str(value(name)).lower() in ("true", "yes") for name in names)
-        tags, skipped = value("ansible_run_tags") or ("all",), value("ansible_skip_tags") or ()
-        return Run(tags, skipped, needs, versions, stage, key, reads, checks, resumes, switches)
-
     def environment(self, variables: Mapping[str, Any]) -> Environment:
         return once("environment", variables, partial(self._environment, variables))
 
@@ -65,13 +46,23 @@ class EnvironmentLookup(LookupBase):
         # A role's own variables may use the environment, which would evaluate them again without end.
         results = Results.among({name: self.value(variables, name) for name in variables if name.endswith("_result") and not name.startswith("_")})
         score, serving = (self.value(variables, name) or {} for name in ("__slipway_score", "__slipway_serving"))
-        own = own_kubeconfig() if stages.stage(str(self.value(variables, "slipway_stage"))).any_role else None
+        own = own_kubeconfig() if variables.get("__any_role") else None
         settings = Settings.read(lambda name: self.value(variables, name))
         seen = tuple((variables.get("__slipway_returned") or {}).get("architectures") or ())
         return Environment(settings, results, score, serving, own_kubeconfig=str(own or ""), seen_architectures=seen)
 
     def value(self, variables: Mapping[str, Any], name: str) -> Any:
+        if name in _FROM_GIT and is_typed_template(variables.get(name)):
+            cause = "which is not evaluated because it may come from git"
+            raise AnsibleError(f"-e {name} contains a template, {cause}: write the value itself")
         return evaluated(self._templar, variables, name) if self._templar else None
+
+    def if_known(self, variables: Mapping[str, Any], name: str) -> Any:
+        """A template that fails must stop only the runs that use it, and their task shows the error."""
+        try:
+            return self.value(variables, name)
+        except AnsibleError:
+            return None
 
 
 def evaluated(templar: Templar, variables: Mapping[str, Any], name: str) -> Any:

@@ -36,7 +36,8 @@ def judge(arguments: dict[str, Any], variables: Mapping[str, Any], loader: DataL
     misread = [Problem(name, cause) for name, value in settings.items() for cause in _numbers.among({name: value})]
     if misread:
         arguments["settings"] = {name: str(value) for name, value in settings.items()}
-    return lambda others: problems(variables, load_extra_vars(loader), templar, others, arguments.get("roles") or (), misread)
+    roles, restoring = arguments.get("roles") or (), bool(arguments.get("restoring"))
+    return lambda others: problems(variables, load_extra_vars(loader), templar, others, roles, misread, restoring)
 
 
 def problems(
@@ -46,6 +47,7 @@ def problems(
     others: Sequence[Problem] = (),
     roles: Sequence[str] = (),
     misread: Sequence[Problem] = (),
+    restoring: bool = False,
 ) -> list[Problem]:
     """Check the variables of a task. ``typed``: those of ``-e``. ``others``: the mistakes that other checks found. ``roles``: those to validate."""
     catalogue, reader = Catalogue.of(_COLLECTION), _Reader(variables, templar)
@@ -61,7 +63,6 @@ def problems(
     origins = _origins(variables, typed, lambda name: sources.last_with(name, paths))
     given = {name: reader.variable(name, origin, name in typed) for name, origin in origins.items() if origin and not _is_own(origin)}
     settings = Settings.read(lambda name: evaluated(templar, variables, name) if name in providers.CHOICES else None)
-    restoring = variables.get("slipway_stage") in ("rollback", "restore")
     inventory = check.Inventory(given, reader.value, settings, folder, list(variables.get("groups", ())), member_of, restoring)
     return check.check(inventory, catalogue, sources, others, misread)
 

@@ -3,14 +3,15 @@
 - name: Look at the environment before its proof
   hosts: all
   gather_facts: false
-  vars_files: [../../playbooks/vars.yml]
+  vars_files: [../../playbooks/vars.yml, ../../playbooks/vars/site.yml]
   module_defaults:
     group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
   tasks:
     - name: Check the settings and estimate the cost
-      ansible.builtin.include_tasks: ../../playbooks/tasks/opening/check_and_lock.yml
+      ansible.builtin.include_tasks: ../../playbooks/tasks/opening/site.yml
       vars:
         slipway_stage: build # the first stage of site.yml, which needs no cluster
+        __only_stages: [build]
         slipway_reads: true
 
     - name: Check that the environment has a cluster of its own on AWS

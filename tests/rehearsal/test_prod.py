@@ -91,7 +91,7 @@ NOT_WANTED = {
         "Check that the team's monitoring stack can be used",
         "slipway.platform.observability : Stop if the gateway does not serve the host name of the monitoring UI",
     ],
-    "prod does not sleep": ["Wake the environment"],
+    "prod does not sleep": ["Wake the environment with the Lease"],
     "prod has no guests": ["Stop if a host name leads to another environment"],
     "prod's routes fit the load balancer": ["Refuse routes that AWS's load balancer can't take"],
     "the provider stays": [

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import copy
 from typing import Any
 
 from ansible.inventory.manager import InventoryManager
@@ -29,6 +30,13 @@ class Environment:
         self._variables |= trusted(load_yaml(PLAYBOOKS / "vars.yml"))
         self._variables |= {"ansible_playbook_python": "/usr/bin/python3", "__slipway_oidc": {}} | given
         self._variables["vars"] = dict(self._variables)
+        self._given = given
+
+    def with_variables(self, variables: dict[str, Any]) -> Environment:
+        """Return the environment as it is inside a play or a task with these variables."""
+        inside = copy.copy(self)
+        inside._variables = self._variables | trusted(variables) | self._given
+        return inside
 
     def of(self, expression: str) -> Any:
         return self.evaluated(trust_as_template("{{ " + expression + " }}"))

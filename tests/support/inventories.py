@@ -47,14 +47,20 @@ def of_folder(folder: Path, typed: Mapping[str, Any] | None = None, roles: Seque
     return Verdict.of(_inventory.problems(variables, typed or {}, Templar(loader, variables=variables), roles=roles))
 
 
-def of_text(folder: Path, text: str, whole: bool = False, roles: Sequence[str] = ()) -> Verdict:
+def of_text(
+    folder: Path,
+    text: str,
+    whole: bool = False,
+    roles: Sequence[str] = (),
+    restoring: bool = False,
+) -> Verdict:
     """Check a single file of variables, all.yml. ``whole``: with the rules about the environment as a whole."""
     file, loader = folder / "all.yml", DataLoader()
     file.write_bytes(text.encode())
     variables = loader.load_from_file(str(file), trusted_as_template=True)
     templar = Templar(loader, variables=variables)
     others = checks.mistakes(Settings.read(lambda name: evaluated(templar, variables, name))) if whole else []
-    found = Verdict.of(_inventory.problems(variables, {}, templar, others, roles))
+    found = Verdict.of(_inventory.problems(variables, {}, templar, others, roles, restoring=restoring))
     return Verdict(*([line.removeprefix(f"{folder}/") for line in lines] for lines in (found.mistakes, found.warnings)))
 
 

@@ -12,8 +12,8 @@ from support.environments import PLAYBOOKS, Environment
 from support.roles import trusted
 from support.tree import load_yaml, tasks_of
 
-PROVISIONING = PLAYBOOKS / "tasks/provision/roles.yml"
-FOLDER = "{{ __slipway_playbooks }}"
+SITE = PLAYBOOKS / "site.yml"
+FOLDER = "{{ __tasks }}"
 _SERVER = "{{ __slipway_server }}"
 
 
@@ -27,7 +27,7 @@ def brought_in(path: Path, task: dict) -> list[Path]:
     """Return the files that a task of the playbook or file of tasks at ``path`` may import or include."""
     if not written(task):
         return []
-    name = written(task).replace(FOLDER, str(PLAYBOOKS))
+    name = written(task).replace(FOLDER, str(PLAYBOOKS / "tasks"))
     names = [name.replace(_SERVER, kind) for kind in SERVERS] if _SERVER in name else [name]
     return [(path.parent / name).resolve() for name in names]
 
@@ -52,9 +52,20 @@ def named(path: Path, name: str) -> dict:
     return task
 
 
-def called(path: Path, tag: str, environment: Environment) -> list[str]:
-    """Return the roles and modules that a file's tasks with just this tag call in the environment."""
-    return list(_called(path, [task for task in tasks_of(path) if task.get("tags") == tag], environment))
+def called(stage: str, tag: str, environment: Environment) -> list[str]:
+    """Return the roles and modules that the tasks with just this tag call in a stage of site.yml."""
+    [play] = [play for play in load_yaml(SITE) if play["vars"]["slipway_stage"] == stage]
+    return list(_called(SITE, list(_with_tag(SITE, play["tasks"], tag)), environment))
+
+
+def _with_tag(path: Path, tasks: list[dict], tag: str) -> Iterator[dict]:
+    """A block or an import without a tag leaves it to its tasks."""
+    for task in tasks:
+        if task.get("tags") == tag:
+            yield task
+        elif "tags" not in task:
+            inner = [each for file in brought_in(path, task) for each in load_yaml(file)]
+            yield from _with_tag(path, task.get("block", inner), tag)
 
 
 def _called(path: Path, tasks: list[dict], environment: Environment) -> Iterator[str]:

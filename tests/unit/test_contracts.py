@@ -265,8 +265,8 @@ def test_playbooks_give_a_role_its_tag_and_its_inputs(where: str, task: dict[str
     reached = key.endswith("import_role") or task[key].get("apply", {}).get("tags") in (role, *SHARED_TAGS)
     assert reached, f"{where}, role {role}: import it, or include it with apply: {{tags: {role}}}, so that --tags {role} reaches the tasks inside"
     tags = task.get("tags", [])
-    stages = {f"playbooks/{stage['ansible.builtin.import_playbook']}" for stage in load_yaml(CHECKOUT / "playbooks/site.yml")}
-    assert where not in stages or tags in (role, [role], *SHARED_TAGS), f"{where}, role {role}: its only tag is {role}, and here is {tags}"
+    is_of_site = where == "playbooks/site.yml"
+    assert not is_of_site or tags in (role, [role], *SHARED_TAGS), f"{where}, role {role}: its only tag is {role}"
     if role in role_names():
         options = inputs(role)
         given = {name for name in task.get("vars", {}) if not name.startswith("__")}  # those are the playbooks' own

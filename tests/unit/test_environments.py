@@ -20,6 +20,7 @@ from support.actions import run
 from support.environments import Environment
 from support.playbooks import ansible_playbook
 from support.roles import trusted, variable
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT, load_yaml
 
 INVENTORIES = CHECKOUT / "inventories"
@@ -219,8 +220,8 @@ def test_dev_and_stage_say_the_same_things_and_no_more_than_roles_take() -> None
 @pytest.mark.parametrize("name", ["dev", "stage", "prod"])
 def test_nothing_is_wrong_with_what_is_there(name: str) -> None:
     here = environment(name)
-    assert here.of("slipway.run.problems") == []
-    assert here.of("slipway.run.missing") == {}
+    assert here.of("lookup('slipway.platform.first_check', roles=slipway.roles).problems") == []
+    assert here.of("slipway.missing") == {}
     policy = INVENTORIES / name / "policy.yml"
     assert not policy.exists() or load_yaml(policy)["environment"] == name
 
@@ -241,7 +242,7 @@ def test_nothing_is_wrong_with_what_is_there(name: str) -> None:
     ],
 )
 def test_what_can_not_be_is_told(given: dict[str, Any], sentence: str) -> None:
-    [mistake] = Environment("dev", **given).of("slipway.run.problems")
+    [mistake] = PlaybookRun("site", "dev", **given).option("preflight", "problems")
     assert mistake["message"].startswith(sentence)
 
 
@@ -258,7 +259,7 @@ def test_steps_of_a_rotation_are_taken_in_their_order(steps: str | None, known: 
 
 def test_domains_below_the_zone_and_without_one_are_fine() -> None:
     for given in ({"slipway_domain": "shop.dev.example.com"}, {"ingress_aws": {"zone_id": "Z1"}}, {"ingress_aws": {"zone": "dev.example.com."}}):
-        assert Environment("dev", **given).of("slipway.run.problems") == [], given
+        assert PlaybookRun("site", "dev", **given).option("preflight", "problems") == [], given
 
 
 # --- as a person types it

@@ -8,7 +8,7 @@ import json
 import os
 import random
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -16,15 +16,14 @@ import pytest
 from support import aws as simulated
 from support import kube_api
 from support.actions import run
-from support.environments import Environment
 from support.playbooks import ansible_playbook
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT
 
 from simulator.faults import Fault
 
 EXAMPLE, OWN = "444455556666", "123456789012"
 SIGNER = {"name": "prod", "kms_key": "alias/slipway-prod", "kms_region": simulated.REGION}
-SITE = {"slipway_stage": "build", "__slipway_deploys": True}
 USED_BY = {
     "eks_endpoint_public_cidrs": {"eks"},
     "eks_access": {"eks"},
@@ -54,12 +53,12 @@ def project(tmp_path: Path) -> Path:
     return tmp_path / "shop"
 
 
-def checked(folder: Path, playbook: Mapping[str, Any] = SITE, **given: Any) -> tuple[list[str], list[str]]:
+def checked(folder: Path, playbook: str = "site", **given: Any) -> tuple[list[str], list[str]]:
     """Return the findings and the warnings for the shipped prod in an account of one's own."""
-    prod = Environment("prod", **{**playbook, "aws_account_id": OWN, "slipway_state_dir": str(folder), **given})
-    wanted = prod.of("lookup('slipway.platform.environment', 'prerequisites')")
-    aws, mistakes = prod.of("slipway.run.aws") | {"attempts": 1}, prod.of("slipway.run.problems")
-    result = run("preflight", environment="prod", aws=aws, problems=mistakes, prerequisites=wanted)
+    prod = PlaybookRun(playbook, "prod", **{"aws_account_id": OWN, "slipway_state_dir": str(folder), **given})
+    derived = prod.defaults("preflight")
+    options = {name: derived[name] for name in ("problems", "prerequisites")}
+    result = run("preflight", environment="prod", aws=derived["aws"] | {"attempts": 1}, **options)
     assert "findings" in result or not result.get("failed"), result
     return result.get("findings", []), list(result.get("warnings", ()))
 
@@ -190,7 +189,7 @@ def test_a_promotion_hears_of_its_key_with_all_else(project: Path, given: dict[s
 def test_a_malformed_source_stops_only_a_promotion(account: simulated.Aws, tmp_path: Path, source: str) -> None:
     findings, warnings = checked(tmp_path, promotion_from=source)
     assert ("promotion_from" in variables(findings), "promotion_from" in variables(warnings)) == (False, True)
-    findings, _ = checked(tmp_path, {"slipway_stage": "promote"}, promotion_from=source)
+    findings, _ = checked(tmp_path, "promote", promotion_from=source)
     assert f"promotion_from is {source!r}, which" in findings[0]
 
 
@@ -218,16 +217,16 @@ def test_only_the_roles_of_a_run_stop_it(account: simulated.Aws, tmp_path: Path,
 
 
 @pytest.mark.parametrize(
-    ("playbook", "refused"),
+    ("playbook", "given", "refused"),
     [
-        ({"slipway_stage": "build"}, set()),
-        ({"slipway_stage": "promote"}, {"promotion_from", "policy"}),
-        ({"slipway_stage": "promote", "rollback": True}, {"policy"}),
-        ({"slipway_stage": "teardown"}, set()),
+        ("build", {}, set()),
+        ("promote", {}, {"promotion_from", "policy"}),
+        ("promote", {"rollback": True}, {"policy"}),
+        ("backup", {}, set()),
     ],
 )
-def test_other_playbooks_stop_for_less(account: simulated.Aws, tmp_path: Path, playbook: Any, refused: Any) -> None:
-    findings, _ = checked(tmp_path, playbook)
+def test_other_playbooks_stop_for_less(account, tmp_path: Path, playbook: str, given: Any, refused: Any) -> None:
+    findings, _ = checked(tmp_path, playbook, **given)
     assert variables(findings) == refused
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from support.environments import Environment
 from support.roles import variable
-from support.steps import PROVISIONING, holds, named
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT, tasks_of
 
 MODULE = "slipway.platform.debian_image"
@@ -55,5 +55,5 @@ def test_the_background_builds_the_images_that_the_role_asks_for(role, builds):
     ],
 )
 def test_the_images_of_the_platform_are_built_while_a_new_cluster_starts(given, prefetches):
-    task = named(PROVISIONING, "Start building the platform's images for a new cluster")
-    assert holds(task, Environment("local", **{"ansible_check_mode": False} | given)) is prefetches
+    run = PlaybookRun("site", __answers=[], **given)
+    assert run.reaches("Start building the platform's images for a new cluster") is prefetches

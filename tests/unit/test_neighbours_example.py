@@ -28,7 +28,7 @@ EXAMPLE, PAGE = CHECKOUT / "examples/neighbours", CHECKOUT / "docs/environments/
 def test_the_example_passes_the_first_check_and_has_every_chart(tmp_path):
     tasks = [{"ansible.builtin.import_tasks": str(CHECKOUT / f"playbooks/tasks/checks/{name}.yml")} for name in ("preflight", "score")]
     tasks.append({"ansible.builtin.copy": {"content": "{{ slipway.charts | to_json }}", "dest": str(tmp_path / "charts.json")}})
-    given = {"slipway_stage": "status", "slipway_needs": [], "slipway_offline": True}  # there is no account to ask
+    given = {"__first_check": {"offline": True}}  # there is no account to ask
     play = {"hosts": "all", "gather_facts": False, "vars_files": [str(CHECKOUT / "playbooks/vars.yml")], "vars": given, "tasks": tasks}
     (tmp_path / "check.yml").write_text(json.dumps([play]))
     done = ansible_playbook(tmp_path / "check.yml", "-i", EXAMPLE, extra={"slipway_state_dir": str(tmp_path / "state")})

@@ -32,7 +32,7 @@ def test_each_environment_has_one_host_and_the_controller_comes_first():
 
 
 def chooses_first(folder, task):
-    file = folder / task.get("ansible.builtin.import_tasks", "").replace(FOLDER, str(CHECKOUT / "playbooks"))
+    file = folder / task.get("ansible.builtin.import_tasks", "").replace(FOLDER, str(CHECKOUT / "playbooks/tasks"))
     return "when" not in task and file.is_file() and (file == ONE_HOST or chooses_first(file.parent, load_yaml(file)[0]))
 
 

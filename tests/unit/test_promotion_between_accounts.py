@@ -23,11 +23,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import actions, kube_api
-from support.environments import Environment
 from support.kube_api import KubeApi
 from support.playbooks import ansible_playbook
 from support.registry import FakeRegistry, serve
 from support.roles import variable
+from support.runs import PlaybookRun
 from support.world import World, running
 
 STAGE, PROD = "123456789012", "444455556666"
@@ -248,12 +248,12 @@ def first_check(accounts: Accounts, source: str, stage: str, **more: Any) -> tup
             }
         )
     )
-    given = {"promotion_from": source, "promotion_ca_file": str(accounts.ca_file), "slipway_stage": stage, **more}
+    given = {"promotion_from": source, "promotion_ca_file": str(accounts.ca_file), **more}
     given |= {"promotion_policy": str(accounts.folder / "policy.yml"), "inventory_dir": str(accounts.folder / "prod")}
-    prod = Environment("prod", slipway_state_dir=str(accounts.folder / "state"), **given)
-    listed = prod.of("lookup('slipway.platform.environment', 'prerequisites')")
-    wanted = [item for item in listed if item["variable"] == "promotion_from"]
-    result = actions.run("preflight", environment="prod", aws=prod.of("slipway.run.aws"), prerequisites=wanted)
+    prod = PlaybookRun(stage, "prod", slipway_state_dir=str(accounts.folder / "state"), **given)
+    derived = prod.defaults("preflight")
+    wanted = [item for item in derived["prerequisites"] if item["variable"] == "promotion_from"]
+    result = actions.run("preflight", environment="prod", aws=derived["aws"], prerequisites=wanted)
     assert "findings" in result or not result.get("failed"), result
     return result.get("findings", []), list(result.get("warnings", ()))
 

@@ -12,19 +12,19 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES
-from support.environments import Environment
+from support.roles import trusted
+from support.runs import PlaybookRun
 from support.steps import brought_in
 from support.tree import CHECKOUT, load_yaml
 
 Task = dict[str, Any]
 
 PLAYBOOKS = CHECKOUT / "playbooks"
-TABLE = "STAGES of _environment/model/stages.py"
 FULL, END, RESULTS = "opening/full.yml", "ending/save_state.yml", "ending/save_results.yml"
 READ = "state/read_results.yml"
-OPENINGS = (FULL, *(f"opening/{name}.yml" for name in ("quick", "report", "rollout", "settings", "teardown", "without_lease")))
-LOCKING = (FULL, "opening/rollout.yml")
+LOCKING = (FULL, *(f"opening/{name}.yml" for name in ("promote", "rebuild", "rollback", "rollout", "stage")))
+WITHOUT_LEASE = tuple(f"opening/{name}.yml" for name in ("quick", "report", "settings", "teardown", "without_lease"))
+OPENINGS = (*LOCKING, *WITHOUT_LEASE)
 SAVE_NO_STATE = {
     "build": "it may have no cluster yet, and the next stage saves the CA and the images",
     "rebuild": "the last step of backup_rebuild saves",
@@ -33,6 +33,7 @@ SAVE_NO_STATE = {
 """Stages that take the Lease, but do not end with saving the state."""
 FILES = [path for path in sorted(PLAYBOOKS.glob("*.yml")) if path.name != "vars.yml"]
 PLAYS = [(path, play) for path in FILES for play in load_yaml(path) if "hosts" in play]
+STAGES = [stage for _, play in PLAYS if (stage := play.get("vars", {}).get("slipway_stage"))]
 WITHOUT_ENVIRONMENT = {
     "Sign an attestation for the audit",
     "Write a new project",
@@ -51,7 +52,7 @@ BEFORE_ANY_CHANGE = {
     "Stop if the environment sleeps, since it then has no rollout",
 }
 """Tasks that may end a play without saving."""
-OWN_STEPS = {READ, "checks/preflight.yml", "opening/check_and_lock.yml", "opening/inventory_only.yml"}
+OWN_STEPS = {READ, "checks/preflight.yml", "opening/existing.yml", "opening/inventory_only.yml"}
 OWN_MODULES = {"preflight", "results", "results_info", "backup_state"}
 READERS = re.compile(r"\w+_info|\w+_status|summary|aws_estimate|preflight|external_dns_records|promotion_(waiting|verdict)")
 
@@ -98,8 +99,8 @@ def reached(stage: str) -> set[str]:
 
 def faults(path: Path, play: Task) -> Iterator[str]:
     stage = play.get("vars", {}).get("slipway_stage")
-    if stage not in STAGES:
-        yield f"set slipway_stage in the play's vars, and give it a row in {TABLE}"
+    if not stage:
+        yield "set slipway_stage in the play's vars"
         return
     found = [(name, task) for name, task in steps(path, own_tasks(play), (*OPENINGS, END)) if name]
     names = [name for name, _ in found]
@@ -111,6 +112,9 @@ def faults(path: Path, play: Task) -> Iterator[str]:
             yield f"import tasks/{FULL}: without the Lease, a play may save what another run has half done"
     elif stage not in SAVE_NO_STATE:
         yield from _unsaved(found[names.index(opening) :])
+    in_files = [load_yaml(PLAYBOOKS / file) for file in play.get("vars_files", ())]
+    if opening in LOCKING and not any("__if_asleep" in variables for variables in (play["vars"], *in_files)):
+        yield "set __if_asleep in the play's vars: wakes, stops or goes on"
     yield from _own_ways(path, play)
     yield from _forgotten_results(path, play, stage)
 
@@ -148,7 +152,7 @@ def test_every_play_has_an_opening_and_saves_its_changes() -> None:
     plays = [(path, play) for path, play in PLAYS if play["name"] not in WITHOUT_ENVIRONMENT]
     found = [f"playbooks/{path.name}: {fault}" for path, play in plays for fault in faults(path, play)]
     assert not found, "\n".join(found)
-    assert sorted(play["vars"]["slipway_stage"] for _, play in plays) == sorted(STAGES), "each row has one play"
+    assert len(set(STAGES)) == len(plays), "each play has a name of its own"
 
 
 @pytest.mark.parametrize(
@@ -190,17 +194,26 @@ def test_a_verb_that_only_reads_takes_no_lease_and_saves_nothing() -> None:
 
 
 @pytest.mark.parametrize(
-    ("stage", "applies", "pulls"),
+    ("playbook", "applies", "pulls"),
     [("backup", True, True), ("deploy", True, False), ("teardown", True, False)]
-    + [(stage, False, False) for stage in ("promote", "rollback", "rollout", "guests")],
+    + [(playbook, False, False) for playbook in ("promote", "rollback", "rollout", "guests")],
 )
-def test_a_store_that_is_away_fails_only_some_runs(stage: str, applies: bool, pulls: bool) -> None:
-    runs = [Environment("local", slipway_stage=stage, slipway_tree=tree) for tree in ({}, {"path": "config"})]
-    assert [run.of("slipway.run.must_save") for run in runs] == [applies, pulls]
+def test_a_store_that_is_away_fails_only_some_runs(playbook: str, applies: bool, pulls: bool) -> None:
+    [task] = load_yaml(PLAYBOOKS / "tasks" / END)
+    required = trusted(task["slipway.platform.backup_state"]["required"])
+    runs = [PlaybookRun(playbook, slipway_tree=tree) for tree in ({}, {"path": "config"})]
+    assert [run.in_first_play().evaluated(required) for run in runs] == [applies, pulls]
 
 
-@pytest.mark.parametrize(("stage", "warns"), [("build", True), ("promote", True), ("secret", False), ("backup", False)])
-def test_only_a_run_that_applies_score_yaml_repeats_its_warnings(stage: str, warns: bool) -> None:
-    [task] = load_yaml(PLAYBOOKS / "tasks/checks/score.yml")
-    wanted = task["slipway.platform.score_info"]["warn"].strip("{} ")
-    assert Environment("local", slipway_stage=stage).of(wanted) is warns
+@pytest.mark.parametrize(
+    ("playbook", "warns"),
+    [("build", True), ("promote", True), ("secret", False), ("backup", False)],
+)
+def test_only_a_run_that_applies_score_yaml_repeats_its_warnings(playbook: str, warns: bool) -> None:
+    assert PlaybookRun(playbook).option("score_info", "warn") is warns
+
+
+def test_the_environment_is_the_same_in_every_playbook() -> None:
+    playbooks = ("site", "build", "promote", "rollback", "rebuild", "render", "status", "teardown")
+    first, *others = (PlaybookRun(playbook, "prod").in_first_play().of("slipway") for playbook in playbooks)
+    assert others == [first] * len(others)

@@ -12,7 +12,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from support.environments import PLAYBOOKS, Environment
 from support.roles import trusted
-from support.steps import PROVISIONING, brought_in, called, holds, written
+from support.steps import SITE, brought_in, called, holds, written
 from support.tree import CHECKOUT, load_yaml, tasks_of
 
 REDIS = {"resources": {"redis": [{"service": "hello", "resource": "cache"}]}}
@@ -20,7 +20,7 @@ FLUX = {"path": "config", "controller": "flux", "install": True, "repository": "
 EXTERNAL_DNS = {"ingress_dns": {"provider": "external-dns"}}
 SAVED = {"__slipway_ended": {"changed": False}}
 VOLUME = {"release_result": {"backups": [{"kind": "volume"}]}, "__slipway_lease": {"held": True}}
-NEW = {"ansible_check_mode": False, "__slipway_score": {}}
+NEW = {"ansible_check_mode": False, "__slipway_score": {}, "kind_result": {}}
 OFF = {"observability_profile": "off"}
 PROVISIONED = [
     ({}, "kind", "kind"),
@@ -68,13 +68,13 @@ BACKUPS = [
 @pytest.mark.parametrize(("given", "role", "wanted"), PROVISIONED)
 def test_a_role_gets_the_steps_of_its_settings_and_of_what_earlier_runs_left(given, role, wanted):
     environment = Environment("local", slipway_stage="provision", **NEW | given)
-    assert called(PROVISIONING, role, environment) == wanted.split()
+    assert called("provision", role, environment) == wanted.split()
 
 
 @pytest.mark.parametrize(("given", "wanted"), BACKUPS)
 def test_only_saved_files_need_the_image_with_restic(given, wanted):
     environment = Environment("local", slipway_stage="deploy", **NEW | given)
-    assert called(PLAYBOOKS / "deploy.yml", "backup", environment) == wanted.split()
+    assert called("deploy", "backup", environment) == wanted.split()
 
 
 @pytest.mark.parametrize(
@@ -90,6 +90,24 @@ def test_a_release_runs_only_the_roles_again_that_have_kept_something(given, wan
     path, environment = PLAYBOOKS / "tasks/deploy/remove_unneeded.yml", Environment("local", slipway_stage="deploy", **given)
     again = [task for task in load_yaml(path) if "when" in task and holds(task, environment)]
     assert [file.stem for task in again for file in brought_in(path, task)] == wanted.split()
+
+
+def provisioning(path, tasks):
+    """Return the file and the condition of each step from the cluster to the monitoring."""
+    tasks = [task for task in tasks if written(task) and "rebuild/" not in written(task)]
+    found = [(file.stem, task.get("when")) for task in tasks for file in brought_in(path, task)]
+    names = [name for name, _ in found]
+    steps = found[names.index("kind") : names.index("monitoring") + 1]
+    return [("a server", None) if name in SERVERS else (name, when) for name, when in steps]  # two lists have a loop
+
+
+def test_a_promotion_and_a_rebuild_provision_as_site_yml_does():
+    of_site = provisioning(SITE, load_yaml(SITE)[1]["tasks"])
+    promotion, rebuild = PLAYBOOKS / "tasks/promote/roles.yml", PLAYBOOKS / "rebuild.yml"
+    assert provisioning(promotion, load_yaml(promotion)) == of_site
+    # The saved result of the gateway says nothing about Istio in the new cluster.
+    anew = [(name, when and when.partition(" and not ingress_result.mesh")[0]) for name, when in of_site]
+    assert provisioning(rebuild, load_yaml(rebuild)[0]["tasks"]) == anew
 
 
 def test_every_step_is_a_file_and_every_file_is_a_step():
@@ -113,7 +131,7 @@ def test_no_file_of_the_user_takes_the_place_of_a_step(tmp_path, monkeypatch):
             found = Path(DataLoader().path_dwim_relative(str(CHECKOUT / "molecule/shared"), "", name))
             if found.resolve() not in brought_in(path, task):
                 replaced.append(f"{path.name}: {name}")
-    assert replaced == [], "begin these paths with {{ __slipway_playbooks }}/tasks/"
+    assert replaced == [], "begin these paths with {{ __tasks }}/"
 
 
 def test_yaml_owns_the_order():

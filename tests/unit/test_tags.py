@@ -11,7 +11,8 @@ from ansible.errors import AnsibleError
 from ansible.playbook.block import Block
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES
 from support.environments import PLAYBOOKS, Environment
 from support.playbooks import HERE, ansible_playbook
 from support.steps import role_of
@@ -21,7 +22,7 @@ SPECIAL = ("all", "tagged", "untagged", "always", "never")
 KEPT = ("name", "tags", "ansible.builtin.import_playbook", "ansible.builtin.import_tasks", "ansible.builtin.include_tasks")
 NOTHING = {"ansible.builtin.meta": "end_host", "when": False}  # Ansible shows it, but starts no process for it
 IN_NAMES = {"__slipway_server": "redis", "__rds_wanted": "started"}
-IN_THE_COPY = {"__slipway_playbooks": "{{ playbook_dir }}"}
+IN_THE_COPY = {"__tasks": "{{ playbook_dir }}/tasks"}
 NESTED = ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always")
 
 
@@ -39,7 +40,7 @@ def test_the_core_selects_the_roles_that_ansible_selects():
     special = [([tag], skipped) for tag in SPECIAL for skipped in ([], *([other] for other in SPECIAL))]
     for tags, skipped in [*special, *map(selection, range(100))]:
         by_ansible = [role for role, task in tasks.items() if task.evaluate_tags(set(tags), set(skipped), {})]
-        assert Run(tags, skipped).roles == by_ansible, (tags, skipped)
+        assert CommandLine(tags, skipped).roles == by_ansible, (tags, skipped)
 
 
 def test_no_role_runs_without_the_checks_and_the_lease():
@@ -88,14 +89,14 @@ def test_the_stages_reach_the_selected_roles(printed, seed):
     tags, skipped = selection(seed)
     lines = printed(tags, skipped)
     reached = {line.removeprefix("role ") for line in lines if line.startswith("role ")}
-    assert reached == set(Run(tags, skipped).roles), (tags, skipped)
+    assert reached == set(CommandLine(tags, skipped).roles), (tags, skipped)
 
 
 def test_every_task_has_a_tag_and_a_single_role_has_the_whole_opening(printed):
     everything = printed(["all"])
     assert printed(["tagged"]) == everything
     assert printed(list(TAKES)) == everything
-    opening = everything[: everything.index("Note the start time of the stage")]
+    opening = everything[: everything.index("Note the start time of the stage") + 1]
     assert "Take the Lease of the environment" in opening
     assert printed(["s3"])[: len(opening)] == opening
 
@@ -104,3 +105,17 @@ def test_ansible_finds_the_files_of_the_other_playbooks(printed):
     """It looks for a relative path by rules of its own."""
     for playbook in ("promote", "restore", "rotate_authority", "certificates", "rollout", "teardown", "audit", "sleep"):
         assert printed(["all"], playbook=f"{playbook}.yml")
+
+
+def test_the_list_of_a_single_role_has_a_short_opening_and_ending():
+    listed = ansible_playbook("-i", "local", "site.yml", "--tags", "postgres", "--list-tasks").stdout
+    tasks = re.findall(r"^ {6}(\S.*)\tTAGS: \[(.*)\]", listed, re.MULTILINE)
+    assert "slipway.platform.postgres : Ensure the server in the cluster" in dict(tasks)
+    assert {name for name, tags in tasks if "postgres" not in tags} == {
+        "Leave each environment to one host",
+        "Check everything, and take the Lease",
+        "Begin the stage",
+        "Check that the cluster is ready for the other roles",
+        "Save the results of the roles",
+        "Save the results and the applied settings",
+    }

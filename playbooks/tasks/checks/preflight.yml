@@ -1,24 +1,23 @@
 ---
+# Names all problems of inventory, machine and account in one round.
+# The caller describes its work in slipway_needs and __first_check, with the options of the lookup first_check.
 - name: Check inventory and machine, and lock the environment
   slipway.platform.preflight:
     environment: "{{ slipway.name or inventory_dir | basename }}"
-    settings: "{{ slipway.run.to_be_set }}"
-    problems: "{{ slipway.run.problems + __slipway_problems | default([]) }}"
+    problems: "{{ __derived.problems + __further_problems | default([]) }}"
     checks: ["{{ __slipway_reports }}", "{{ __own_cluster }}"]
-    inventory: "{{ __slipway_score is not defined or __slipway_allowed is defined }}" # once in a run, and again when it gets more roles
-    roles: "{{ slipway.run.validates }}"
-    tags: "{{ slipway.run.roles }}"
+    inventory: true
+    restoring: "{{ __restores | default(false) }}"
     asked: "{{ ansible_run_tags }}"
     skipped: "{{ ansible_skip_tags }}"
     has_home: "{{ slipway.home | length > 0 }}"
-    absent: "{{ slipway.run.absent }}"
     absent_because: "{{ __slipway_returned.unknown | default('') }}"
-    aws: "{{ slipway.run.aws or omit }}"
-    prerequisites: "{{ lookup('slipway.platform.environment', 'prerequisites') }}"
     directory: "{{ slipway_state_dir | default(omit) }}"
   module_defaults:
-    slipway.platform.preflight: "{{ slipway.run.machine }}"
+    slipway.platform.preflight: "{{ __derived }}"
   vars:
+    __derived: >-
+      {{ lookup('slipway.platform.first_check', needs=slipway_needs | default([]), **__first_check | default({})) }}
     __own_cluster:
-      that: "{{ not (slipway.run.machine.root and __slipway_returned.elsewhere | default('')) }}"
+      that: "{{ not (__slipway_returned.elsewhere | default('') and __derived.root) }}"
       otherwise: "the embedded cluster has its data in {{ __slipway_returned.elsewhere | default('') }}, and this run would replace it: run it in that checkout"

@@ -3,4 +3,4 @@
   slipway.platform.backup_region:
     site: "{{ lookup('slipway.platform.site') }}"
     home: "{{ slipway.home }}"
-    provisions: "{{ slipway_stage in ['build', 'provision'] or (slipway_stage == 'promote' and provision | default(false) | bool) }}"
+    provisions: "{{ __provisions | default(false) }}"

@@ -12,8 +12,8 @@
     gateway: "{{ __slipway_gateway.found | default(omit) }}"
     gateway_provider: "{{ ingress_provider | default(omit) }}"
     reserved: "{{ slipway.reserved }}"
-    policy: "{{ lookup('slipway.platform.promotion', 'questions') }}"
+    policy: "{{ lookup('slipway.platform.promotion', 'questions') if __refuses_questions else omit }}"
     origins: "{{ slipway.origins }}"
     restoring: "{{ rollback | default(false) | bool }}"
-    warn: "{{ slipway.run.advises }}"
+    warn: "{{ __applies_score | default(false) }}"
   register: __slipway_score

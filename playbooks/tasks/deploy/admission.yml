@@ -6,7 +6,6 @@
     scope: "{{ __slipway_scope }}"
     admission: "{{ slipway.admission }}"
     settle: true
-  # Promotions and rollbacks have the Lease, but their skipped takeover replaces that result.
   when:
-    - __slipway_lease.held | default(slipway.run.may_take_over) and not ansible_check_mode
+    - __slipway_lease.held | default(false) and not ansible_check_mode
     - slipway.admission.enabled

@@ -8,6 +8,5 @@
     names: "{{ slipway.dns.awaited }}"
     targets: ["{{ ingress_result.address.dns_name }}"]
   register: __slipway_published
-  # A promotion goes on: its verification fails and is recorded.
-  failed_when: __slipway_published is failed and not slipway.run.promotes
+  failed_when: __slipway_published is failed and __dns_required | default(true)
   when: ingress_dns is defined and slipway.dns.awaited | length > 0

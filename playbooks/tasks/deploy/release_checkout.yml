@@ -1,6 +1,6 @@
 ---
 - name: Release the services of the checkout, and those that the environment keeps
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/release.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/release.yml"
   vars:
     release_services: "{{ slipway.services }}"
     release_images: "{{ slipway.checkout.images }}"

@@ -1,34 +1,34 @@
 ---
 # Runs those roles again that have kept something for an earlier revision. The release is complete, also if a role fails now.
 - name: Save the release
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
 
 - name: Ensure the gateway again
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/ingress.yml"
-  when: "'ingress' in slipway.run.keeping"
+  ansible.builtin.include_tasks: "{{ __tasks }}/ingress.yml"
+  when: "'ingress' in slipway.keeping"
 
 - name: Ensure the PostgreSQL databases again
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/postgres.yml"
-  when: "'postgres' in slipway.run.keeping"
+  ansible.builtin.include_tasks: "{{ __tasks }}/postgres.yml"
+  when: "'postgres' in slipway.keeping"
 
 - name: Ensure the other servers again
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/{{ __slipway_server }}.yml"
-  loop: "{{ slipway.servers | select('in', slipway.run.keeping) }}"
+  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
+  loop: "{{ slipway.servers | select('in', slipway.keeping) }}"
   loop_control: {loop_var: __slipway_server}
 
 - name: Ensure the secrets again
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/secrets.yml"
-  when: "'secrets' in slipway.run.keeping"
+  ansible.builtin.include_tasks: "{{ __tasks }}/secrets.yml"
+  when: "'secrets' in slipway.keeping"
 
 - name: Ensure metrics, logs and alerts again
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/observability.yml"
-  when: "'observability' in slipway.run.keeping"
+  ansible.builtin.include_tasks: "{{ __tasks }}/observability.yml"
+  when: "'observability' in slipway.keeping"
 
 - name: Ensure the charts again
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/charts.yml"
-  when: "'charts' in slipway.run.keeping"
+  ansible.builtin.include_tasks: "{{ __tasks }}/charts.yml"
+  when: "'charts' in slipway.keeping"
 
 - name: Save their results
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
   vars:
     slipway_results: [ingress_result, postgres_result, secrets_result, charts_result, observability_result]

@@ -7,13 +7,15 @@
     __slipway_foretells: true
     __resume: "to resume after {{ __waits.next_time }}, {{ __command }}"
     # Only a promotion records itself.
-    __command: "{{ 'repeat this command' if slipway.run.promotes else 'run: ' ~ lookup('slipway.platform.playbook_command', 'rollout') }}"
+    __command: >-
+      {{ 'repeat this command' if slipway_stage == 'promote'
+         else 'run: ' ~ lookup('slipway.platform.playbook_command', 'rollout') }}
 
 - name: Save the secrets and records
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_state.yml"
-  when: not slipway.run.steers
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+  when: slipway_stage != 'rollout'
 
 - name: Stop until the rollout continues
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/not_yet.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/not_yet.yml"
   vars:
     __next_time: "{{ __waits.next_time }}"

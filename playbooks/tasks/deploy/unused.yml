@@ -3,10 +3,10 @@
 # Only a run that has provisioned may run the roles again; after another one, the next run of site.yml removes the rest.
 - name: Remove what no revision needs any more
   ansible.builtin.include_tasks:
-    file: "{{ __slipway_playbooks }}/tasks/deploy/remove_unneeded.yml"
+    file: "{{ __tasks }}/deploy/remove_unneeded.yml"
     apply: {tags: release}
   when:
     - __release | default({}) is changed and not ansible_check_mode
     - provision | default(false) | bool or 'provision' in __slipway_stages | default([]) | map(attribute='name')
-    - slipway.run.keeping | length > 0
+    - slipway.keeping | length > 0
   tags: release

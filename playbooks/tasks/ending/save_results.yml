@@ -13,5 +13,5 @@
 
 # Results name the helper images, and a new revision displaces an old one.
 - name: Follow the results with the list of admitted images
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/admission.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/deploy/admission.yml"
   when: __slipway_ended is changed # noqa: no-handler

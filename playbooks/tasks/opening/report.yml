@@ -1,14 +1,15 @@
 ---
 # For playbooks that read an environment and write a report about it.
 - name: Check the inventory, and read the results of the roles
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/opening/quick.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/opening/quick.yml"
 
 - name: Check that the cluster is known
   ansible.builtin.assert:
     that: cluster_provider == 'existing' or cluster_provider ~ '_result' in query('ansible.builtin.varnames', '_result$')
     fail_msg: >-
-      {{ slipway.run.problems | map(attribute='message') | join('; ') or __slipway_returned.unknown | slipway.platform.printable
-         or (slipway.run.missing and 'the inventory has no value for ' ~ slipway.run.missing | join(', ') ~ '; to see where, run: '
+      {{ lookup('slipway.platform.first_check').problems | map(attribute='message') | join('; ')
+         or __slipway_returned.unknown | slipway.platform.printable
+         or (slipway.missing and 'the inventory has no value for ' ~ slipway.missing | join(', ') ~ '; to see where, run: '
              ~ lookup('slipway.platform.playbook_command', 'site', check=true))
          or 'environment ' ~ slipway_environment ~ ' does not exist yet; to create it, run: ' ~ lookup('slipway.platform.playbook_command', 'site') }}
     quiet: true
@@ -24,4 +25,4 @@
 - name: Say that the inventory has a mistake
   ansible.builtin.debug:
     msg: the inventory has a mistake, so recorded changes and the Lease are unknown; deploy --check names it
-  when: slipway.run.problems | length > 0
+  when: lookup('slipway.platform.first_check').problems | length > 0

@@ -1,12 +1,12 @@
 ---
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
 
 # The decision of a person takes no lock: it must be quick, also while another run watches the rollout. That run follows it.
 - name: Read the results of earlier runs
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/read_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
   when: rollout is defined and slipway_state_dir is defined
 
 - name: Check everything, take the Lease, and read the services
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/opening/full.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/opening/full.yml"
   when: ingress_result is not defined

@@ -1,12 +1,12 @@
 ---
 # For playbooks that need all settings, but nothing of this machine. The caller may add __slipway_checks.
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
 
 - name: Check the inventory
   slipway.platform.preflight:
     environment: "{{ slipway_environment }}"
-    settings: "{{ slipway.run.missing }}"
-    problems: "{{ slipway.run.problems }}"
+    settings: "{{ slipway.missing }}"
+    problems: "{{ lookup('slipway.platform.first_check').problems }}"
     checks: "{{ __slipway_checks | default([]) }}"
     inventory: true

@@ -1,6 +1,6 @@
 ---
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
 
 - name: Check that Slipway created the cluster
   ansible.builtin.assert:
@@ -14,14 +14,16 @@
   slipway.platform.preflight:
     environment: "{{ slipway_environment }}"
     root: "{{ cluster_provider == 'kind' }}"
-    settings: "{{ slipway.run.missing }}"
-    problems: "{{ slipway.run.problems }}"
+    settings: "{{ slipway.missing }}"
+    problems: "{{ __derived.problems }}"
     inventory: true
-    aws: "{{ (slipway.run.aws | combine({'kubeconfig': ''})) if slipway.on_aws else omit }}"
+    aws: "{{ (__derived.aws | combine({'kubeconfig': ''})) if slipway.on_aws else omit }}"
     lock: "{{ '/run/slipway/' ~ slipway.local_name ~ '.lock' if cluster_provider == 'kind' else omit }}"
+  vars:
+    __derived: "{{ lookup('slipway.platform.first_check') }}"
 
 - name: Check the region
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/region.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/region.yml"
   when: cluster_provider == 'eks' and slipway.backups | length > 0
 
 - name: Take the Lease of the embedded cluster, if it answers

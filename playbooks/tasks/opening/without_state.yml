@@ -1,7 +1,7 @@
 ---
 # A check by a user who may not read the state. Further tasks would plan a new environment beside one that may exist.
 - name: Read the services
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/score.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/score.yml"
 
 - name: Say that the plan is unknown
   ansible.builtin.debug:

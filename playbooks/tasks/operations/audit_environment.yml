@@ -1,10 +1,10 @@
 ---
 # Sets __slipway_audited, which tells the audit where the records of the environment are. Before that, it runs the checks of verify.yml that were asked for.
 - name: Read the services
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/score.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/score.yml"
 
 - name: Read the ledger
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/ledger.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/ledger.yml"
   vars:
     __ledger_optional: true
 
@@ -36,7 +36,7 @@
         wait: "{{ slipway_lease_wait | default(omit) }}"
 
     - name: Collect the evidence
-      ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/operations/evidence.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/operations/evidence.yml"
 
     - name: Give the Lease back
       slipway.platform.lease:

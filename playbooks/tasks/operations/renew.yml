@@ -1,7 +1,7 @@
 ---
 # The roles of the local services install the renewed certificates. The last tasks check from outside that they are served.
 - name: Wake the environment first
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/sleep/waking.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/sleep/waking.yml"
   when: __slipway_lease.asleep | default('') | length > 0
 
 - name: Note the certificates in use
@@ -31,17 +31,17 @@
 
 # Only providers with certificates of the local CA: AWS and the operators of existing registries renew their own.
 - name: Ensure the registry
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/registry.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/registry.yml"
   when: registry_provider == 'local' and not slipway.guest_of
 
 - name: Ensure the gateway
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/ingress.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/ingress.yml"
   vars:
     ingress_certificate_renew: "{{ __certificates_renew }}"
   when: ingress_provider == 'local'
 
 - name: Ensure the PostgreSQL databases
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/postgres.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/postgres.yml"
   when: postgres_provider == 'local'
 
 # Last, so that ACM gets the renewed files.
@@ -62,7 +62,7 @@
     label: "{{ item.arn | default(item.name) }}"
 
 - name: Save the results of the roles
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
 
 - name: Check that the new certificates are served
   slipway.platform.certificate_expiry_info:
@@ -91,4 +91,4 @@
   when: ansible_check_mode and __chosen | length > 0
 
 - name: Save the secrets and records
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_state.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"

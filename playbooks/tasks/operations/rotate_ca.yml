@@ -8,29 +8,29 @@
   register: __slipway_authority
 
 - name: Ensure the registry
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/registry.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/registry.yml"
   when: not slipway.guest_of
 
 - name: Ensure the kind cluster
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/kind.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/kind.yml"
   when: slipway.runs_cluster
 
 - name: Ensure the gateway
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ingress.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ingress.yml"
 
 - name: Ensure the PostgreSQL databases
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/postgres.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/postgres.yml"
 
 - name: Ensure the other servers
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/{{ __slipway_server }}.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
   loop: "{{ slipway.servers }}"
   loop_control: {loop_var: __slipway_server}
 
 - name: Ensure the secrets
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/secrets.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/secrets.yml"
 
 - name: Release the services
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/release.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/release.yml"
 
 - name: Save the results of the roles
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/ending/save_results.yml"

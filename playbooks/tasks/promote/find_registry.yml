@@ -2,12 +2,12 @@
 # The service specs are in the registry, so the opening could only take those of the checkout.
 - name: Find the registry
   ansible.builtin.include_tasks:
-    file: "{{ __slipway_playbooks }}/tasks/registry.yml"
+    file: "{{ __tasks }}/registry.yml"
     apply: {check_mode: true}
   when: not slipway.guest_of
 
 - name: Find the service specs of the release
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/find_promoted.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/find_promoted.yml"
 
 - name: Read the services
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/score.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/score.yml"

@@ -9,11 +9,11 @@
     __mistakes: "{{ lookup('slipway.platform.promotion', 'mistakes') }}"
 
 - name: Find the registry of a new environment
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/promote/find_registry.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/promote/find_registry.yml"
   when: registry_result is not defined
 
 - name: Read the ledger
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/ledger.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/ledger.yml"
 
 - name: Resolve the image digests
   slipway.platform.promotion_plan:
@@ -24,7 +24,7 @@
   register: __plan
 
 - name: Find out what the promotion would change
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/promote/preview.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/promote/preview.yml"
   when: __plan.built
 
 # With the variable not_before, which ship sets, it first waits for the end of a soak.

@@ -9,7 +9,7 @@
   when: __course.kubeconfig | length > 0
 
 - name: Find the recorded images of the other services
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/state/recorded_images.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/state/recorded_images.yml"
   vars:
     __needed: "{{ __coming.others }}"
   when: __course.pulls
@@ -42,7 +42,7 @@
 # A new environment has nothing to compare with, also while its first provisioning is incomplete.
 - name: Show the changes to the manifests
   ansible.builtin.include_tasks:
-    file: "{{ __slipway_playbooks }}/tasks/release.yml"
+    file: "{{ __tasks }}/release.yml"
     apply:
       check_mode: true
       diff: true

@@ -17,11 +17,11 @@
   vars: {__slipway_deletes: true}
 
 - name: Remove what no revision needs any more
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/unused.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/deploy/unused.yml"
 
 - name: Ensure the backups of what the version has added
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/promote/backups.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/promote/backups.yml"
   when: (__course.provisions and slipway.conditions.has_backups) or lookup('slipway.platform.promotion', 'ending').unsaved | length > 0
 
 - name: Name the data that no service uses
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/unused_data.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/deploy/unused_data.yml"

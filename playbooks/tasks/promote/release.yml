@@ -13,10 +13,10 @@
   when: slipway.tagged | length > 0
 
 - name: Release the services
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/release.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/release.yml"
 
 - name: Save the result of the role
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
 
 # Others pull by this tag, and it can't move, so only a release that succeeded gets it. The moving tags follow what runs.
 - name: Add the tag of the version
@@ -26,7 +26,8 @@
     publish: fixed
 
 - name: Wait for the DNS records
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/deploy/await_dns.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/deploy/await_dns.yml"
+  vars: {__dns_required: false} # the verification then fails, and is recorded
 
 - name: Verify the release, and sign the verdict
   vars:

@@ -1,7 +1,7 @@
 ---
 # Before the gateway, which creates the namespace of the pages and may read its secrets.
 - name: Read the settings of metrics and logs
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/provision/observability_facts.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
   tags: ingress
 
 - name: Check that the cluster can take metrics and logs

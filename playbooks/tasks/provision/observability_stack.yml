@@ -1,6 +1,6 @@
 ---
 - name: Read the settings of metrics and logs
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/provision/observability_facts.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
 
 - name: Check that the team's stack can be used
   ansible.builtin.include_role:

@@ -8,5 +8,5 @@
     backup_home: "{{ slipway.home }}"
     backup_settings: "{{ slipway.backups }}"
     backup_chart_namespaces: "{{ slipway.velero.namespaces }}"
-    backup_velero_required: "{{ slipway_stage != 'rebuild' }}" # the services must come back without it
+    backup_velero_required: "{{ __velero_required | default(true) }}"
   tags: backup

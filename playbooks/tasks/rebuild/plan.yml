@@ -11,7 +11,7 @@
   when: __rebuild.plan | length == 0 or ansible_check_mode
 
 - name: Ask first
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/operations/confirmation.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/operations/confirmation.yml"
   vars:
     __confirmation_action: "{{ __rebuild.change }}"
     __confirmation_always: true
@@ -26,4 +26,4 @@
   register: __rebuild_saved
 
 - name: Keep the services as they were released
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/rebuild/released.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/rebuild/released.yml"

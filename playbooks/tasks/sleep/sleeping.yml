@@ -16,7 +16,7 @@
       when: __sleep.nights | length > 0 and not ansible_check_mode
       block:
         - name: State the begin of the night at the images
-          ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/sleep/sign_sleep.yml"
+          ansible.builtin.import_tasks: "{{ __tasks }}/sleep/sign_sleep.yml"
       rescue:
         - name: Resume the scheduled jobs
           slipway.platform.environment_sleep:
@@ -49,7 +49,7 @@
           - "{{ slipway.sleep.note_on_alerts }}"
 
     - name: Stop the instance of RDS
-      ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/sleep/rds_power.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/sleep/rds_power.yml"
       vars:
         __rds_wanted: stopped
       when: slipway.sleep.rds | length > 0

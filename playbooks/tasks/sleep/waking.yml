@@ -6,10 +6,10 @@
     group/slipway.platform.aws: "{{ slipway.aws }}"
     slipway.platform.environment_sleep: "{{ __slipway_sleep }}"
   vars:
-    __asked: "{{ slipway.run.for_sleep }}"
+    __asked: "{{ slipway_stage in ['sleep', 'wake'] }}"
   block:
     - name: Start the instance of RDS
-      ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/sleep/rds_power.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/sleep/rds_power.yml"
       vars:
         __rds_wanted: started
       when: slipway.sleep.rds | length > 0
@@ -20,7 +20,7 @@
       register: __sleep
 
     - name: State the end of the night at the images
-      ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/sleep/sign_sleep.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/sleep/sign_sleep.yml"
       vars:
         __sleep_optional: true
       when: __sleep.nights | length > 0 and not ansible_check_mode

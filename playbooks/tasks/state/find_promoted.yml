@@ -1,10 +1,11 @@
 ---
-# Sets slipway.services and slipway.kept.
+# Sets slipway.services and slipway.kept. The play may set __needs_ledger, __shares_ledger and __keeps_promoted.
+# Most runs need no ledger, but this machine may have the only copy, from an earlier release.
 - name: Read the promotion records, for a rollback or for GitOps
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/state/ledger.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/state/ledger.yml"
   vars:
-    __ledger_optional: "{{ not slipway.opening.needs_ledger }}"
-  when: slipway.opening.needs_ledger or (slipway.opening.shares_ledger and __promotion.ledger is file)
+    __ledger_optional: "{{ not (slipway.tree or __needs_ledger | default(false)) }}"
+  when: not __ledger_optional or (__shares_ledger | default(true) and __promotion.ledger is file)
 
 - name: Choose the spec of each service
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/serving.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/serving.yml"

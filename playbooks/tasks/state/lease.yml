@@ -1,16 +1,17 @@
 ---
+# The play may set __lease_purpose, and __lease_required: whether it fails if the cluster does not answer.
 - name: Take the Lease of the environment
   slipway.platform.lease:
     home: "{{ slipway.home }}"
-    purpose: "{{ slipway.run.purpose }}"
+    purpose: "{{ __lease_purpose | default(slipway_stage) }}"
     by: "{{ requester | default('') }}"
     wait: "{{ slipway_lease_wait | default(omit) }}"
-    required: "{{ __slipway_lease_required | default(slipway.run.needs_lease) }}"
+    required: "{{ __lease_required | default('cluster_result' in slipway_needs | default([])) }}"
     take_over: "{{ take_over | default(false) }}"
   register: __slipway_lease
 
 - name: Read the results that another run has left
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/state/read_results.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/state/read_results.yml"
   when: __slipway_lease.outdated and __slipway_score is not defined
 
 - name: Stop if the run began with outdated results
@@ -18,6 +19,8 @@
     msg: "the cluster of {{ slipway_environment }} answers now, and has newer results than this run began with: repeat this command"
   when: __slipway_lease.outdated and __slipway_score is defined and not take_over | default(false) | bool
 
-- name: Wake the environment
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/sleep/waking.yml"
-  when: __slipway_lease.asleep | length > 0 and slipway.run.asleep == 'wakes'
+- name: Wake the environment with the Lease
+  ansible.builtin.include_tasks: "{{ __tasks }}/sleep/waking.yml"
+  when:
+    - __slipway_lease.asleep | length > 0
+    - __if_asleep | default('') == 'wakes' and not resume | default(false) | bool

@@ -1,14 +1,20 @@
 ---
 # Sets <role>_result to the result of each role's last run in this environment, on whichever machine that was.
+# The play may set __lists_plans, and __reads_nodes to learn their architectures.
 # Do not use include_vars here: it evaluates templates, and the results contain names from databases, registries and clouds.
 - name: Read the results of the roles
   slipway.platform.results_info:
     directory: "{{ slipway_state_dir }}/results"
     home: "{{ slipway.home | default(omit, true) }}"
-    wake: "{{ slipway.opening.wake | default('') }}"
-    admin_only: "{{ slipway.opening.admin_only | default(omit) }}"
-    required: "{{ slipway.opening.required | default(omit) }}"
-    nodes: "{{ slipway.opening.nodes | default(false) }}"
+    wake: "{{ lookup('slipway.platform.playbook_command', 'wake') if __stops else '' }}"
+    admin_only: "{{ slipway_stage is defined and not __any_role | default(false) }}"
+    # Without the cluster, an empty list would say that nothing waits.
+    required: "{{ __lists_plans | default(false) and cluster_provider != 'existing' }}"
+    nodes: "{{ __reads_nodes | default(false) and cluster_provider | default('') != 'kind' }}"
+  vars:
+    # A schedule resumes a waiting promotion every few minutes, which would keep the environment awake.
+    __may_wake: "{{ not (ansible_check_mode or resume | default(false) | bool) }}"
+    __stops: "{{ __if_asleep | default('') == 'stops' or (__if_asleep | default('') == 'wakes' and not __may_wake) }}"
   register: __slipway_returned
 
 - name: Set the results as facts

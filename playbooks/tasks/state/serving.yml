@@ -5,4 +5,4 @@
     scope: "{{ __slipway_scope }}"
     services: "{{ slipway_services }}"
   register: __slipway_serving
-  when: slipway.opening.keeps_promoted
+  when: __keeps_promoted | default(true)

@@ -25,7 +25,9 @@
     quiet: true
 
 - name: Check that the cluster is not another environment's
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/checks/claims.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/claims.yml"
+  vars:
+    __claims: "{{ lookup('slipway.platform.environment', 'cluster_claim') }}"
 
 - name: Create a folder for a temporary kubeconfig
   ansible.builtin.tempfile:
@@ -38,7 +40,7 @@
 - name: Remove the environment
   block:
     - name: Find the environment's resources
-      ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/find_parts.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/teardown/find_parts.yml"
 
     - name: Show what will be removed and what stays
       ansible.builtin.debug:
@@ -46,7 +48,7 @@
       vars: {__slipway_heading: What will be removed and what stays}
 
     - name: Remove the resources
-      ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/remove.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/teardown/remove.yml"
       when: __teardown.pending and not ansible_check_mode
   always:
     - name: Remove the temporary kubeconfig

@@ -1,6 +1,6 @@
 ---
 - name: Read the results of the roles
-  ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/read_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
 
 # Each has an inventory of its own, so it needs a run of its own. That saves its data and ends its soaks.
 - name: Remove the other environments of the cluster
@@ -25,7 +25,7 @@
   when: __teardown_with_host is defined
 
 - name: Ask first
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/operations/confirmation.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/operations/confirmation.yml"
   vars:
     __confirmation_action: remove the environment
   when: __teardown_alone

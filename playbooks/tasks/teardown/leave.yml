@@ -4,7 +4,7 @@
   when: not ansible_check_mode
   block:
     - name: Read the results of the roles
-      ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/state/read_results.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/state/read_results.yml"
       when: cluster_provider == 'eks' and __teardown.reached and registry_result is not defined
 
     - name: Ensure that the registry tells that nothing runs

@@ -33,11 +33,11 @@
 
 # A cluster that is being created or deleted has nothing to save.
 - name: Save the data first
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/save.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/teardown/save.yml"
   when: __teardown_kubeconfig | length > 0
 
 - name: End the soaks
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/leave.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/teardown/leave.yml"
 
 # Flux would create again what the next tasks remove.
 - name: Remove the GitOps repository from Flux
@@ -52,7 +52,7 @@
 
 # While the cluster's controllers run, they delete the AWS resources that they created.
 - name: Remove the gateway
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/ingress.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/teardown/ingress.yml"
   when: __teardown.reached
 
 # Deleting their namespaces would leave the objects that charts have outside of namespaces.
@@ -110,7 +110,7 @@
 
 # For a gateway that has stayed, external-dns kept its records until the routes went.
 - name: Remove the records and permissions of external-dns
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/ingress.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/teardown/ingress.yml"
   vars:
     __teardown_part: dns/absent
   when: slipway.dns.used and not (__teardown.reached and ingress_provider == 'aws')
@@ -142,7 +142,7 @@
   when: not slipway.secret_provider.mirrored
 
 - name: Remove or keep the secrets on their server
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/mirrored.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/teardown/mirrored.yml"
   when: slipway.secret_provider.mirrored
 
 - name: Remove the access to the backups
@@ -203,7 +203,7 @@
 
 # If the cluster could not be reached, the certificate can only go once the load balancers are swept.
 - name: Remove the certificate
-  ansible.builtin.include_tasks: "{{ __slipway_playbooks }}/tasks/teardown/ingress.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/teardown/ingress.yml"
   when: not __teardown.reached and __teardown.takes_cluster
 
 - name: Remove the repositories

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from itertools import product
 from pathlib import Path
@@ -132,7 +133,9 @@ def test_the_check_follows_every_task_that_can_bring_an_autoscaler():
     bringing = ("name: slipway.platform.release\n        public", "slipway.platform.release:", "slipway.conditions.has_charts")
     texts = {path: path.read_text() for path in (CHECKOUT / "playbooks").rglob("*.yml")}
     found = [(path, text, mark) for path, text in texts.items() for mark in bringing if mark in text]
+    checks = r"checks/(autoscalers|monitoring)\.yml"
+    assert "checks/autoscalers.yml" in texts[CHECKOUT / "playbooks/tasks/checks/monitoring.yml"]
     assert {mark for _, _, mark in found} == set(bringing)
-    assert [path.name for path, text, mark in found if text.rfind("autoscalers.yml") < text.rfind(mark)] == []
-    provision = texts[CHECKOUT / "playbooks/tasks/provision/roles.yml"]
-    assert provision.rindex("/charts.yml") < provision.index("/observability.yml") < provision.index("autoscalers.yml")
+    assert [path.name for path, text, mark in found if not re.search(checks, text[text.rfind(mark) :])] == []
+    provision = texts[CHECKOUT / "playbooks/site.yml"]
+    assert provision.rindex("/charts.yml") < provision.index("/observability.yml") < provision.index("/monitoring.yml")

@@ -41,6 +41,11 @@ def missing(settings: Settings) -> list[str]:
     return [name for name in dict.fromkeys(needed) if name in settings.unset]
 
 
+def without_value(settings: Settings) -> dict[str, str | None]:
+    """Return the missing variables as the option ``settings`` of ``preflight``: each empty, or not set at all."""
+    return {name: "" if name in settings.empty else None for name in missing(settings)}
+
+
 def mistakes(settings: Settings) -> list[Problem]:
     """Return a problem for each invalid value."""
     found = [*settings.mistyped, *_unknown_providers(settings), *_observability(settings), *_secrets_of_resources(settings)]

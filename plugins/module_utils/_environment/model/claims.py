@@ -8,13 +8,12 @@ A name in the result of an earlier run is left out, so a run that finds everythi
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES, Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
@@ -25,14 +24,16 @@ Claim = dict[str, Any]
 _CLOUDWATCH = "amazon-cloudwatch-observability"
 
 
-def of(environment: Environment, run: Run, value: Value) -> dict[str, Any]:
-    """A teardown only asks for the cluster, which it would empty. It passes over all other foreign resources."""
+def of_cluster(environment: Environment) -> dict[str, Any]:
+    """Return the claim of the cluster alone, for a run that would empty it."""
     settings = environment.settings
-    place = {"region": settings.aws_region, "profile": settings.aws_profile}
-    if run.stage == "teardown":
-        cluster = _claim(kinds.CLUSTER, [settings.eks_name], _cluster_tags(environment))
-        return {**place, "claims": [] if settings.borrows_eks else [cluster]}
-    roles = _roles(run)
+    cluster = _claim(kinds.CLUSTER, [settings.eks_name], _cluster_tags(environment))
+    return {**_place(environment), "claims": [] if settings.borrows_eks else [cluster]}
+
+
+def of(environment: Environment, roles: Collection[str], value: Value, with_hosts: bool = True) -> dict[str, Any]:
+    """``with_hosts``: also claim the DNS records."""
+    roles = {*roles, *(["registry"] if "image" in roles else [])}  # a build pushes images, also without that role
     by_role = {
         "registry": _of_registry(environment),
         "eks": _of_cluster(environment, value),
@@ -43,17 +44,12 @@ def of(environment: Environment, run: Run, value: Value) -> dict[str, Any]:
         "backup": _of_backups(environment),
     }
     claims = [claim for role, its_claims in by_role.items() if role in roles for claim in its_claims if claim["names"]]
-    hosts = _hosts(environment) if "ingress" in roles and run.stage != "rebuild" else None
-    return {**place, "claims": claims, "hosts": hosts}
+    hosts = _hosts(environment) if "ingress" in roles and with_hosts else None
+    return {**_place(environment), "claims": claims, "hosts": hosts}
 
 
-def _roles(run: Run) -> set[str]:
-    """Builds and promotions push images, also without the role registry."""
-    if run.promotes:
-        return set(TAKES) if run.switches.provision else {"registry"}
-    roles = {*run.roles, *(["registry"] if "image" in run.roles else [])}
-    builds_only = run.stage == "build" and not run.switches.deploys
-    return roles & {"registry"} if builds_only else roles
+def _place(environment: Environment) -> dict[str, str]:
+    return {"region": environment.settings.aws_region, "profile": environment.settings.aws_profile}
 
 
 def _claim(kind: Kind, names: Iterable[str], tags: Mapping[str, str], **place: str) -> Claim:

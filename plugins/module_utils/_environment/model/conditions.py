@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Answer the questions of the three stages that are too long for a ``when``: ``slipway.conditions``.
+"""Answer the questions about an environment that are too long for a ``when``: ``slipway.conditions``.
 
 A role also runs without its setting while an earlier run has left something that it must remove.
 """
@@ -8,6 +8,7 @@ A role also runs without its setting while an earlier run has left something tha
 from __future__ import annotations
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
@@ -21,6 +22,7 @@ def view(environment: Environment) -> dict[str, bool]:
         "has_backups": bool(settings.slipway_backups or results.of("backup").get("scheduled")),
         "has_charts": _has_charts(environment),
         "has_observability": settings.profile != "off" or earlier_profile != "off",
+        "has_ready_images": bool(environment.ready_images and architecture.of_nodes(environment)),
         "has_velero": bool(velero.view(environment)["wanted"] or results.of("backup").get("velero")),
         "installs_flux": gitops.installs(settings),
     }

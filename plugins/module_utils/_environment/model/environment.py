@@ -58,8 +58,7 @@ class Environment:
     score: Mapping[str, Any] = field(default_factory=dict)
     serving: Mapping[str, Any] = field(default_factory=dict)
     roles: Sequence[str] = ()
-    """The roles of the current run. ``stage``: its first one."""
-    stage: str = ""
+    """Only for the first check: the roles that are to run. A mistake in the settings of another stops nothing."""
     own_kubeconfig: str = ""
     """A person's kubeconfig, which replaces the environment's."""
     seen_architectures: tuple[str, ...] = ()

@@ -18,7 +18,7 @@ def needed(settings: Settings, run: Run) -> dict[str, str]:
         ("kubernetes", "kubernetes"): run.uses_cluster,
         ("ada_url", "ada-url"): run.uses_cluster,
         ("turbohtml", "turbohtml"): run.uses_cluster,
-        ("boto3", "boto3"): settings.on_aws and not run.switches.offline,
+        ("boto3", "boto3"): settings.on_aws and not run.offline,
         ("hvac", "hvac"): settings.secrets_provider == "vault" and "secrets" in roles,
         ("openshift", "openshift"): settings.ingress_provider == "openshift" and run.uses_cluster,
         (f"{_COLLECTION}amazon.aws", "amazon.aws"): settings.on_aws and bool(settings.slipway_backups) and "backup" in roles,

@@ -67,12 +67,12 @@ def _has_sources(settings: Settings, run: Run) -> bool:
 
 def _makes_images(settings: Settings, run: Run) -> bool:
     unneeded = ["image"] if settings.registry_provider == "local" else ["image", "registry"]
-    builds_servers = replace(run, skipped=[*run.skipped, *unneeded]).builds
+    builds_servers = replace(run, roles=[role for role in run.roles if role not in unneeded]).builds
     return builds_servers or _has_sources(settings, run)
 
 
 def _builds_services(settings: Settings, run: Run) -> bool:
-    return _has_sources(settings, run) and not run.switches.builds_elsewhere
+    return _has_sources(settings, run) and not run.builds_elsewhere
 
 
 def _programs(settings: Settings, run: Run, uid: int) -> dict[str, str]:
@@ -98,7 +98,7 @@ def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, 
     """Return the options of ``preflight`` for the machine. Sizes are in GiB."""
     here = run.on_this_machine(settings)
     # Without its state, a cluster that runs would count as a new one that lacks ports and memory.
-    embedded = here and settings.runs_cluster and not run.lacks_state(settings)
+    embedded = here and settings.runs_cluster and not settings.state_is_forbidden
     home = Path(environ.get("HOME") or "/")
     caches, data = (Path(environ.get(name) or home / below) for name, below in (("XDG_CACHE_HOME", ".cache"), ("XDG_DATA_HOME", ".local/share")))
     locks = "/run/slipway" if uid == 0 else caches / "slipway/locks/environments"

@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +16,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings, Value
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.dangers import BLIND_ALARMS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import zones
@@ -22,7 +25,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existi
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
 
 SERVICES = "slipway_services"
-_OF_SITE = ("build", "provision", "deploy")
 _OF_BUILD = {"registry", "image"}
 
 
@@ -66,14 +68,16 @@ class Services:
 
 
 def of(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
-    return [*_of_settings(environment, run, value), *_of_score_files(environment, run, value)]
+    """Return those of the groups that the run names."""
+    listed = [each for group in run.prerequisites for each in GROUPS[group](environment, run, value)]
+    return [each for each in listed if each.used or run.names_unused]
 
 
 def _of_score_files(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
     """Leave out the runs that take a score.yaml from an earlier release, and not from the checkout."""
     settings, results = environment.settings, environment.results
-    keeps_promoted = _has_only_promoted(environment) and not run.switches.checkout
-    if not run.row.advises or run.promotes or keeps_promoted or value("deploy_service"):
+    keeps_promoted = _has_only_promoted(environment) and not is_on(value("checkout"))
+    if keeps_promoted or value("deploy_service"):
         return
     services = Services(
         items=settings.slipway_services,
@@ -83,7 +87,7 @@ def _of_score_files(environment: Environment, run: Run, value: Value) -> Iterato
         login_secret=login.secret(settings),
         released=results.of("release").get("services") or {},
         reserved=environment.reserved,
-        policy=promotion_settings.PromotionSettings(environment, run, value).about_questions(),
+        policy=PromotionSettings(environment, value).about_questions() if run.refuses_questions else None,
         gateway_provider=settings.ingress_provider,
     )
     yield Prerequisite(SERVICES, True, vars(services), settings.slipway_project_dir or None)
@@ -93,30 +97,8 @@ def _has_only_promoted(environment: Environment) -> bool:
     return "release" in environment.results and "image" not in environment.results
 
 
-def _of_settings(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
-    """Return all for the stages of site.yml. A promotion or a rebuild may be urgent, and gets only those it uses."""
-    if run.switches.offline or run.stage not in (*_OF_SITE, "promote", "rebuild"):
-        return []
-    settings, roles = environment.settings, _roles(run)
-    listed = [*_of_cluster(settings, roles, value), *_of_account(settings, run, roles)]
-    listed += _of_company(environment, run, roles, value)
-    listed += _of_backups(settings, run, roles)
-    listed += _of_source(environment, run, value)
-    if run.stage in _OF_SITE:
-        return [*listed, *_of_keys(environment, run, roles, value)]
-    if run.promotes:
-        listed += _of_record(run, value)
-    if run.promotes and settings.on_aws:
-        listed.append(Prerequisite("promotion_policy", True, {"signed": True}, promotion_settings.policy(value)))
-    return [prerequisite for prerequisite in listed if prerequisite.used]
-
-
-def _roles(run: Run) -> set[str]:
-    builds_only = run.stage == "build" and not run.switches.deploys
-    return _OF_BUILD.intersection(run.roles) if builds_only else set(run.roles)
-
-
-def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[Prerequisite]:
+def _of_cluster(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
+    settings, roles = environment.settings, run.roles
     if not settings.creates_eks:
         return
     is_reached_inside = settings.own["eks_vpc"] and value("eks_endpoint_private_cidrs")
@@ -130,27 +112,29 @@ def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[P
         yield Prerequisite("slipway_login", False, file=promotion_settings.policy(value))
 
 
-def _of_account(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prerequisite]:
-    if settings.creates_eks and run.stage != "rebuild":  # the plan is in us-east-1, which may be down
-        yield Prerequisite("account_plan", "eks" in roles and not run.checks, {"nodes": settings.eks_nodes})
+def _of_account(environment: Environment, run: Run, _value: Value) -> Iterator[Prerequisite]:
+    settings, roles = environment.settings, run.roles
     if settings.ingress_provider == "aws":
         yield Prerequisite("ingress_aws", "ingress" in roles, settings.ingress_aws)
         yield Prerequisite("slipway_domain", False, settings.slipway_domain)
-    # A failover must not wait for a switch in the standby region.
-    has_alarms = settings.observer == settings.ingress_provider == "aws" and settings.profile != "off"
-    sets_alarms = has_alarms and "observability" in roles and run.stage != "rebuild"
-    if sets_alarms and not settings.waivers.cover(BLIND_ALARMS, settings.aws_region):
-        yield Prerequisite("otel_enrichment", True)
     if settings.registry_provider == "ecr":
         yield Prerequisite("registry_pull_accounts", "registry" in roles, list(settings.registry_pull_accounts))
 
 
-def _of_company(environment: Environment, run: Run, roles: set[str], value: Value) -> Iterator[Prerequisite]:
-    """These lookups take seconds, so only a run that uses a setting makes them. A failover has left the region."""
-    settings = environment.settings
-    if not settings.on_aws or run.stage == "rebuild":
+def _of_account_switches(environment: Environment, run: Run, _value: Value) -> Iterator[Prerequisite]:
+    settings, roles = environment.settings, run.roles
+    if settings.creates_eks:
+        yield Prerequisite("account_plan", "eks" in roles and not run.checks, {"nodes": settings.eks_nodes})
+    has_alarms = settings.observer == settings.ingress_provider == "aws" and settings.profile != "off"
+    if has_alarms and "observability" in roles and not settings.waivers.cover(BLIND_ALARMS, settings.aws_region):
+        yield Prerequisite("otel_enrichment", True)
+
+
+def _of_company(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
+    """These lookups take seconds, so only a run that uses a setting makes them."""
+    settings, roles = environment.settings, {*run.roles, *run.later_roles}
+    if not settings.on_aws:
         return
-    roles = set(TAKES) if run.promotes and run.switches.provision else roles
     if "eks" in roles and settings.cluster_provider == "eks":
         yield from _of_network(environment, value)
     if (boundary := settings.own[existing.BOUNDARY]).startswith("arn:") and roles - _OF_BUILD - {"release"}:
@@ -186,8 +170,7 @@ def _of_services(settings: Settings, roles: set[str]) -> Iterator[Prerequisite]:
                 yield Prerequisite("aws_secrets", True, secret)
 
 
-def _of_source(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
-    """A rollback takes its images from the environment's own registry."""
+def _of_source(environment: Environment, _run: Run, value: Value, used: bool) -> Iterator[Prerequisite]:
     written, inventory = value("promotion_from"), value("inventory_dir")
     if not isinstance(written, str) or not written:
         return
@@ -195,33 +178,32 @@ def _of_source(environment: Environment, run: Run, value: Value) -> Iterator[Pre
     source = Source(
         registry=written,
         services=[str(service["name"]) for service in services if "name" in service],
-        access=promotion_settings.PromotionSettings(environment, run, value).access,
+        access=PromotionSettings(environment, value).access,
         inventories=str(Path(inventory).resolve().parent) if inventory else "",
-        may_be_copied=run.resumes or run.switches.plan,
+        may_be_copied=is_on(value("resume")) or value("plan") is not None,
     )
-    used = run.promotes and not run.rolls_back
     yield Prerequisite("promotion_from", used, asdict(source), promotion_settings.policy(value))
 
 
-def _of_record(run: Run, value: Value) -> Iterator[Prerequisite]:
+def _of_record(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
     """Yield the key that signs a promotion's record. The promotion's own checks say so if none is named."""
-    try:
-        signer = promotion_settings.signer(value, run.stage, {})
-    except SlipwayError:
-        return
-    if signer:
-        yield _signer("promotion_signer", not run.checks, signer)
+    with suppress(SlipwayError):
+        if signer := promotion_settings.signer(value, "environment", {}):
+            yield _signer("promotion_signer", not run.checks, signer)
+    if environment.settings.on_aws:
+        yield Prerequisite("promotion_policy", True, {"signed": True}, promotion_settings.policy(value))
 
 
-def _of_backups(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prerequisite]:
+def _of_backups(environment: Environment, run: Run, _value: Value) -> Iterator[Prerequisite]:
     """A first look at the plan and its cost needs neither keys nor the bucket."""
+    settings = environment.settings
     if settings.slipway_backups:
-        used = "backup" in roles and not run.checks
+        used = "backup" in run.roles and not run.checks
         yield Prerequisite("slipway_backups", used, settings.slipway_backups, settings.slipway_project_dir or None)
 
 
-def _of_keys(environment: Environment, run: Run, roles: set[str], value: Value) -> Iterator[Prerequisite]:
-    settings, only_promoted = environment.settings, _has_only_promoted(environment)
+def _of_keys(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
+    settings, roles, only_promoted = environment.settings, run.roles, _has_only_promoted(environment)
     signs_images = "image" in roles and not (only_promoted or value("image_order_dir"))
     signs_release = "release" in roles and not settings.slipway_tree
     builder, signer = value("promotion_builder"), value("promotion_signer")
@@ -237,3 +219,17 @@ def _of_keys(environment: Environment, run: Run, roles: set[str], value: Value) 
 def _signer(variable: str, used: bool, signer: Any) -> Prerequisite:
     key_file = signer.get("key_file") if isinstance(signer, Mapping) else None
     return Prerequisite(variable, used, signer, key_file if isinstance(key_file, str) else None)
+
+
+GROUPS: Mapping[str, Callable[[Environment, Run, Value], Iterator[Prerequisite]]] = {
+    "cluster": _of_cluster,
+    "account": _of_account,
+    "account_switches": _of_account_switches,
+    "company": _of_company,
+    "backups": _of_backups,
+    "source": partial(_of_source, used=True),
+    "later_source": partial(_of_source, used=False),
+    "keys": _of_keys,
+    "record": _of_record,
+    "services": _of_score_files,
+}

@@ -129,13 +129,13 @@ class Promotion:
 
     def checks(self, callbacks: Sequence[str]) -> list[dict[str, Any]]:
         """Return the mistakes that need no result and no service, as the option ``problems`` of ``preflight``."""
-        mistakes = list(self.request.mistakes(self.settings.run.checks))
+        mistakes = list(self.request.mistakes(self.settings.command_line.checks))
         try:
-            signer = signer_of(self.settings.value, self.settings.run.stage, {})
+            signer = signer_of(self.settings.value, "environment", {})
         except SlipwayError as error:
             mistakes.append(Problem("-e signer", error.message))
         else:
-            if not (self.settings.run.checks or _KEYS & signer.keys()):
+            if not (self.settings.command_line.checks or _KEYS & signer.keys()):
                 mistakes.append(Problem("-e signer", "name the key that signs the record", _NO_KEY))
         if "slipway.platform.exit_status" not in callbacks:
             cause = f"enable slipway.platform.exit_status in ansible.cfg (callbacks_enabled): {_NO_STATUS}"
@@ -224,7 +224,7 @@ class Promotion:
         # A new environment has nothing to compare with. The diff of a tree compares files, which no server has touched.
         whole = [{"before": "", "after": _yaml.text_of(definitions)}] if goal and not previewed else []
         sent = previewed.get("sent", previewed.get("diff", [{"before": "", "after": json.dumps(definitions)}]))
-        save = request.save if self.settings.run.checks else self.settings.plan_file
+        save = request.save if self.settings.command_line.checks else self.settings.plan_file
         provisions: dict[str, Any] = {"settings": infrastructure, "services": [definitions, goal.get("strategies")]}
         environment = self.settings.environment
         provisions["patched"] = patches.sets(environment, environment.namespaces)
@@ -239,7 +239,7 @@ class Promotion:
 
     def course(self) -> dict[str, Any]:
         """Return the steps that follow from the request and from the verdicts of the gates."""
-        plan, request, checks = self.progress.plan, self.request, self.settings.run.checks
+        plan, request, checks = self.progress.plan, self.request, self.settings.command_line.checks
         # An outdated file says nothing about the plan that waits.
         outdated = request.plan is not None and plan.get("changed_since")
         denied = [each for each in plan.get("plan", {}).get("verdicts", ()) if each["outcome"] == "deny"]

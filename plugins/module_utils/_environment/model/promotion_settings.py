@@ -7,21 +7,21 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import stage
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import pairs
 
 PASSWORD = "SLIPWAY_KEY_PASSWORD"
 
-_PURPOSES = {"promote": "promote", "render": "render", "ship_needs": "foresee"}
+Owner = Literal["", "environment", "person"]
+"""Whose key ``-e signer`` and ``-e key`` name; "" where a key without a signer is that of the backups."""
 
 
 @dataclass(frozen=True)
@@ -29,8 +29,11 @@ class PromotionSettings:
     """``value``: reads the inventory's ``promotion_*`` and the options of the command line."""
 
     environment: Environment
-    run: Run
     value: Value
+
+    @property
+    def command_line(self) -> CommandLine:
+        return CommandLine.read(self.value)
 
     def _first(self, *names: str, otherwise: Any) -> Any:
         return next((found for name in names if (found := self.value(name)) is not None), otherwise)
@@ -106,7 +109,6 @@ class PromotionSettings:
             "waiting": waiting,
             "trial": self._trial(),
             "tagged": {"images": environment.tagged, "lock": environment.images_lock, **copied},
-            "ready_images": self._ready_images(),
             "rejections": self.rejections(),
         }
 
@@ -122,26 +124,22 @@ class PromotionSettings:
             **({"signer": own_signer} if own_signer else {}),
         }
 
-    def _ready_images(self) -> dict[str, Any]:
+    def ready_images(self, promoted: bool = False) -> dict[str, Any]:
         """Return the options of ``image_fit_info``. They lead to the images that this run's import will take."""
         environment, own = self.environment, dict(self.environment.early_registry_access)
-        deployed = {"registry": own.pop("host"), "refresh": list(self.run.switches.refresh), **own}
-        promoted = {"registry": self.destination, "copied_from": self.source, **self._access_over(own)}
+        deployed = {"registry": own.pop("host"), "refresh": list(self.command_line.refresh), **own}
+        copied = {"registry": self.destination, "copied_from": self.source, **self._access_over(own)}
         return {
             "images": environment.ready_images,
             "architectures": architecture.of_nodes(environment),
             "embedded": environment.settings.cluster_provider == "kind",
             "lock": environment.images_lock,
-            **(promoted if self.run.promotes else deployed),
+            **(copied if promoted else deployed),
         }
 
     def about_questions(self) -> dict[str, list[str]] | None:
-        """Return the option ``policy`` of ``score_info``. Open questions stop a release, but no rollback or repair."""
-        run = self.run
-        releases = run.row.advises and "release" in run.tagged and not run.rolls_back
-        if (releases or run.stage == "ship_needs") and Path(self.policy).is_file():
-            return {"kept": sorted(self.environment.kept["images"])}
-        return None
+        """Return the option ``policy`` of ``score_info``, with which open questions stop a release."""
+        return {"kept": sorted(self.environment.kept["images"])} if Path(self.policy).is_file() else None
 
     def rejections(self) -> dict[str, Any]:
         return {
@@ -153,11 +151,10 @@ class PromotionSettings:
             "unchecked": is_on(self.value("unchecked")),
         }
 
-    def scope(self, promotion: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the option ``scope`` of the modules ``serving_*``."""
-        environment, settings, run = self.environment, self.environment.settings, self.run
-        kept = "checkout" if run.switches.checkout else "keep"
-        tags = run.stage == "deploy" and not environment.kept["all"]
+    def scope(self, promotion: Mapping[str, Any], purpose: str = "", tag: str = "") -> dict[str, Any]:
+        """Return the option ``scope`` of the modules ``serving_*``. ``tag``: that of the checkout's release."""
+        environment, settings = self.environment, self.environment.settings
+        kept = "checkout" if is_on(self.value("checkout")) else "keep"
         return {
             "namespace": settings.slipway_namespace,
             "project_dir": settings.slipway_project_dir,
@@ -167,9 +164,9 @@ class PromotionSettings:
             "pulls": bool(environment.tree),
             "pins": settings.registry_provider in ("ecr", "local"),
             "rejections": self.rejections(),
-            "purpose": _PURPOSES.get(run.stage, kept),
+            "purpose": purpose or kept,
             "promotion": promotion,
-            "tag": self._first("tag", otherwise="") if tags else "",
+            "tag": "" if environment.kept["all"] else tag,
             "only": self._first("deploy_service", otherwise=""),
         }
 
@@ -194,18 +191,17 @@ def policy(value: Value) -> str:
     return f"{value('inventory_dir')}/policy.yml" if given is None else in_full(given)
 
 
-def signer(value: Value, stage_name: str, environ: Mapping[str, str]) -> dict[str, Any]:
+def signer(value: Value, owner: Owner, environ: Mapping[str, str]) -> dict[str, Any]:
     """Return the option ``signer`` of modules; empty without a key. A typed key replaces one in KMS or Transit."""
-    written, row = value("promotion_signer"), stage(stage_name)
+    written = value("promotion_signer")
     if written and not isinstance(written, Mapping):
         raise InvalidInput("promotion_signer must be a dictionary, such as {name: prod, key_file: prod.key}")
     listed = dict(written or {})
-    if row.signs == "person" and not listed and value("signer") is None:
+    if owner == "person" and not listed and value("signer") is None:
         raise InvalidInput("say who signs: add -e signer=<name>")
-    # For other playbooks, a key without a signer is that of the backups.
-    if value("signer") is None and (value("key") is None or not row.signs):
+    if value("signer") is None and (value("key") is None or not owner):
         return listed
-    return {**(listed if "key_file" in listed else {}), **typed_signer(value, row.signs == "person", environ)}
+    return {**(listed if "key_file" in listed else {}), **typed_signer(value, owner == "person", environ)}
 
 
 def typed_signer(value: Value, unjudged: bool, environ: Mapping[str, str]) -> dict[str, Any]:

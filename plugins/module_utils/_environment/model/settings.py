@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
-from pathlib import PurePath
+from pathlib import Path, PurePath
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_off
@@ -220,6 +221,11 @@ class Settings:
     def has_stack(self) -> bool:
         """Whether a team's own Prometheus reads the metrics."""
         return self.profile != "off" and self.observer == "existing"
+
+    @property
+    def state_is_forbidden(self) -> bool:
+        """Whether this user may not read the environment's state, as after a run of root."""
+        return files.is_forbidden(Path(self.slipway_state_dir))
 
     @property
     def has_gateway(self) -> bool:

@@ -7,7 +7,6 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import FILES, Settings
 
 _PATHS = ("slipway_project_dir", *FILES)
@@ -36,10 +35,3 @@ def home(settings: Settings, own_kubeconfig: str = "") -> dict[str, Any]:
         "aws": {**access, **({"existing": True} if settings.borrows_eks else {})},
         "paths": {name: getattr(settings, name) for name in (*_PATHS, *(["gateway_ca_file"] if settings.gateway_ca_file else []))},
     }
-
-
-def purpose(run: Run) -> str:
-    """Describe a run for those who wait for it."""
-    if run.stage in ("build", "provision", "deploy"):
-        return "a run of " + ("all roles" if "all" in run.tags and run.stage == "build" and not run.skipped else ", ".join(run.roles))
-    return " ".join(map(str, filter(None, (run.stage, run.versions.get("version")))))

@@ -4,54 +4,43 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
-from dataclasses import replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented, table
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import (
-    architecture,
-    checks,
-    closing,
-    conditions,
-    guests,
-    machine,
-    mistakes,
-    opening,
-    sleep,
-    state_backend,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, checks, closing, conditions, guests, state_backend
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import OWNED
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import refusals
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 
 
-def view(environment: Environment, run: Run, environ: Mapping[str, str], command: Command, cli_prefix: str = "") -> dict[str, Any]:
-    """Return plain data for templates. ``run``: the options of ``preflight``. Values from a role's result are empty until the role has run."""
-    settings, environment = environment.settings, replace(environment, roles=run.roles, stage=run.stage)
-    features = {key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()}
-    features["guests"] = guests.view(environment)
-    sleeps = run.stage in STAGES and sleep.meeting(run) == sleep.STOPS
+def view(
+    environment: Environment,
+    command_line: CommandLine,
+    environ: Mapping[str, str],
+    command: Command,
+    cli_prefix: str = "",
+) -> dict[str, Any]:
+    """Return plain data for templates. Values from a role's result are empty until the role has run."""
+    settings = environment.settings
     return {
-        **features,
-        "opening": {**opening.view(environment, run, features), "wake": command("wake") if sleeps else ""},
-        "name": environment.name,
+        **{key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()},
+        "guests": guests.view(environment),
+        **_names(environment),
         "providers": settings.providers,
         "on_aws": settings.on_aws,
         **_cluster(environment),
         "store": environment.store,
         "home": state_backend.home(settings, environment.own_kubeconfig),
-        "namespaces": environment.namespaces,
         "network": environment.network,
         "tools": environment.tools,
         "reserved": environment.reserved,
@@ -60,22 +49,33 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_services(environment),
         **_observability(environment),
         "telemetry": environment.results.of("observability").get("otlp", {}),
-        "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
+        "backups": _backups(environment, command_line.backup_key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
+        "unsaved": refusals.unsaved(environment),
         "standby_region": settings.standby_region,
         "conditions": conditions.view(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
-        "tags": environment.tags,
-        "registry_tags": environment.registry_tags,
         "certificates": environment.certificates,
         "tls": environment.tls,
-        "local_name": environment.settings.local_name,
-        "rds_name": environment.settings.rds_names[0],
-        "rds_names": environment.settings.rds_names,
         "owned": {kind: dict(environment.results.owned(kind)) for kind in OWNED},
         "parts": table.lines(("ROLE", "OWNS", "PART"), environment.results.parts()),
         "closing": closing.closing(environment, command, cli_prefix),
         "cli_prefix": cli_prefix,
-        "run": _run(environment, run, environ),
+        "missing": checks.without_value(settings),
+        "state_is_forbidden": settings.state_is_forbidden,
+        **_options(environment, command_line),
+    }
+
+
+def _names(environment: Environment) -> dict[str, Any]:
+    settings = environment.settings
+    return {
+        "name": environment.name,
+        "namespaces": environment.namespaces,
+        "tags": environment.tags,
+        "registry_tags": environment.registry_tags,
+        "local_name": settings.local_name,
+        "rds_name": settings.rds_names[0],
+        "rds_names": settings.rds_names,
     }
 
 
@@ -101,32 +101,14 @@ def _estimated_cluster(settings: Settings) -> dict[str, Any]:
     return {"nat": nat, "shared_as": settings.cluster_environment if settings.shares_cluster else ""}
 
 
-def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
-    settings = environment.settings
-    missing = {name: "" if name in settings.empty else None for name in checks.missing(settings)}
+def _options(environment: Environment, command_line: CommandLine) -> dict[str, Any]:
+    """``keeping``: the selected roles that keep something, or keep their pods in the mesh, only for a release."""
+    roles, in_mesh = command_line.roles, mesh.leaving(environment)
     return {
-        "promotes": run.promotes,
-        "may_take_over": run.stage in ("promote", "rollback"),
-        "steers": run.stage == "rollout",
-        "for_sleep": run.stage in ("sleep", "wake"),
-        "roles": list(TAKES),
-        "validates": run.validates(environment),
-        "builds": run.builds,
-        "advises": run.row.advises,
-        "uses_cluster": run.uses_cluster,
-        "needs_lease": run.needs_lease(settings),
-        "must_save": run.must_save(environment),
-        "asleep": sleep.meeting(run),
-        "refresh": list(run.switches.refresh),
-        "migrate_again": list(run.switches.migrate_again),
-        "purpose": state_backend.purpose(run),
-        "keeping": run.keeping(environment.results, mesh.leaving(environment)),
-        "absent": run.absent(settings, environment.results),
-        "missing": missing,
-        "to_be_set": {**run.versions, **missing},
-        **mistakes.view(environment, run),
-        "aws": _account(settings) if settings.on_aws and not run.switches.offline else {},
-        "machine": _machine(environment, run, environ),
+        "roles": roles,
+        "keeping": [role for role in roles if environment.results.of(role).get("kept") or role in in_mesh],
+        "refresh": list(command_line.refresh),
+        "migrate_again": list(command_line.migrate_again),
     }
 
 
@@ -145,12 +127,6 @@ def _services(environment: Environment) -> dict[str, Any]:
         "route_namespaces": environment.route_namespaces,
         "tree": environment.tree,
     }
-
-
-def _machine(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
-    needs = machine.needs(environment.settings, environment.results, run, environ, os.geteuid())
-    mixed_nodes = architecture.undecided(environment) if run.builds else []
-    return {**needs, **_target(environment), "mixed_nodes": mixed_nodes}
 
 
 def _target(environment: Environment) -> dict[str, str]:
@@ -217,16 +193,4 @@ def _observability(environment: Environment) -> dict[str, Any]:
         "observed": environment.observed,
         "watched": environment.watched,
         "otlp_url": environment.otlp_url,
-    }
-
-
-def _account(settings: Settings) -> dict[str, Any]:
-    """Return the account, region and cluster of the inventory. The kubeconfig of an earlier run shows whether it is still the same cluster."""
-    return {
-        "region": settings.aws_region,
-        "profile": settings.aws_profile,
-        "account_id": settings.aws_account_id,
-        "cluster": settings.eks_name if settings.cluster_provider == "eks" else "",
-        "kubeconfig": f"{settings.slipway_state_dir}/kubeconfig",
-        **({"existing": True} if settings.borrows_eks else {}),
     }

@@ -54,7 +54,7 @@ def preflight(
     judge: Judge,
     convert: Convert,
 ) -> checks.Result:
-    del params["roles"]  # for the judge
+    del params["roles"], params["restoring"]  # for the judge
     lock, directory, aws = params.pop("lock"), params.pop("directory"), params.pop("aws")
     params["ports"] = {int(port): str(setting) for port, setting in params["ports"].items()}
     params["disk"] = {str(path): float(size) for path, size in params["disk"].items()}

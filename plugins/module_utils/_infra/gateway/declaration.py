@@ -20,37 +20,28 @@ UNLISTED_ROUTES = Danger(
 
 
 def view(environment: EnvironmentLike) -> dict[str, Any]:
-    """``kubeconfig``: the cluster in which the first check reads the gateway; "" if it does not. ``addresses``: those of all routes."""
+    """``addresses``: those of all routes on a team's own gateway."""
     settings = environment.settings
     if not settings.has_gateway:
-        return {"kubeconfig": "", "addresses": []}
+        return {"addresses": []}
     services = (environment.score.get("services") or {}).values()
     routes = [route for service in services for route in (*service["routes"], *service.get("redirects", ()))]
     addresses = [{"namespace": settings.slipway_namespace, "host": route["host"], "path": route["path"]} for route in routes]
     pages = [{"namespace": environment.namespaces["observability"], "host": environment.observability_host}] if environment.observed else []
-    return {"kubeconfig": environment.kubeconfig if _checks_first(environment) else "", "addresses": [*addresses, *pages]}
-
-
-def _checks_first(environment: EnvironmentLike) -> bool:
-    """A cluster that pulls its state may be out of reach of a release."""
-    releases = ("release" in environment.roles or environment.stage == "promote") and not environment.tree
-    return releases or "ingress" in environment.roles
+    return {"addresses": [*addresses, *pages]}
 
 
 def balancer_mistakes(environment: EnvironmentLike) -> list[str]:
     """These are known only when the services have been read, which is after the check of the inventory."""
-    routes = bool({"ingress", "release"} & set(environment.roles)) or environment.stage == "promote"
-    if environment.settings.ingress_provider != "aws" or not routes:
+    if environment.settings.ingress_provider != "aws":
         return []
     pages = environment.observability_host if environment.observed else ""
     return list(balancer.mistakes(environment.score.get("services") or {}, pages, environment.settings.ingress_aws))
 
 
 def own_certificate(environment: EnvironmentLike) -> dict[str, Any]:
-    """Return the options of ``gateway_certificate_info`` for a team's certificate that this run installs; else {}."""
+    """Return the options of ``gateway_certificate_info`` for a team's certificate; {} without one."""
     settings = environment.settings
-    if "ingress" not in environment.roles or environment.stage == "rebuild":
-        return {}
     if settings.ingress_provider == "aws" and (arns := settings.ingress_aws.get("certificates")):
         return {"acm": {"arns": arns, "region": settings.aws_region, "profile": settings.aws_profile}, "files": None}
     has_files = (settings.ingress_provider, settings.ingress_issuer) == ("local", "files")

@@ -11,10 +11,9 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import questions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import check_text
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, Switches
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
 from support.actions import run
 from support.application import DOCKERFILE, Application
+from support.runs import PlaybookRun
 
 WEB = {"build": ".", "ports": ["80:8000"]}
 ENTRY = f'{DOCKERFILE}ENTRYPOINT ["/app/begin.sh"]\n'
@@ -297,16 +296,16 @@ def test_a_policy_refuses_open_questions_and_other_runs_name_them_once(tmp_path)
 
 
 @pytest.mark.parametrize(
-    ("this_run", "refuses"),
+    ("playbook", "given", "refuses"),
     [
-        *((Run(stage=stage), True) for stage in ("build", "deploy", "promote", "render", "ship_needs")),
-        *((Run(stage=stage), False) for stage in ("rollback", "backup", "secret", "rebuild", "audit")),
-        (Run(stage="promote", switches=Switches(rollback=True)), False),
-        (Run(skipped=["image", "release"]), False),
+        *((playbook, {}, True) for playbook in ("build", "deploy", "promote", "render", "ship_needs")),
+        *((playbook, {}, False) for playbook in ("rollback", "backup", "secret", "rebuild")),
+        ("promote", {"rollback": True}, False),
+        ("site", {"ansible_skip_tags": ["image", "release"]}, False),
     ],
 )
-def test_only_a_release_under_a_policy_refuses(tmp_path, this_run, refuses):
-    settings = PromotionSettings(mock.Mock(kept={"images": {"a": ""}}), this_run, {"inventory_dir": tmp_path}.get)
-    assert settings.about_questions() is None
+def test_only_a_release_under_a_policy_refuses(tmp_path, playbook, given, refuses):
+    this_run = PlaybookRun(playbook, promotion_policy=str(tmp_path / "policy.yml"), **given)
+    assert this_run.option("score_info", "policy") is None
     (tmp_path / "policy.yml").touch()
-    assert settings.about_questions() == ({"kept": ["a"]} if refuses else None)
+    assert this_run.option("score_info", "policy") == ({"kept": []} if refuses else None)

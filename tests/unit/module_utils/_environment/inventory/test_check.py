@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.inve
 from ansible_collections.slipway.platform.plugins.plugin_utils import _inventory
 from support.inventories import Verdict, of_folder, of_text
 from support.playbooks import ansible_playbook
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT
 
 STRICT = "slipway_strict: true\n"
@@ -69,7 +70,7 @@ def inventory(folder: Path, **files: str) -> Path:
 )
 def test_a_probable_mistake_stops_all_but_the_way_back_until_it_is_named(tmp_path: Path, text: str, said: str) -> None:
     text = f"{STRICT}{text}\n{CONTEXT}"
-    usual, rollback = of_text(tmp_path, text), of_text(tmp_path, f"{text}slipway_stage: rollback\n")
+    usual, rollback = of_text(tmp_path, text), of_text(tmp_path, text, restoring=True)
     assert (rollback.mistakes, usual.warnings) == ([], [])
     [refusal], [warning] = usual.mistakes, rollback.warnings
     assert (said in warning, refusal.startswith(warning)) == (True, True)
@@ -185,8 +186,8 @@ def test_variables_in_the_file_of_hosts_and_on_the_command_line(tmp_path: Path) 
 
 @pytest.mark.parametrize(("stage", "stops"), [("deploy", True), ("promote", True), ("rollback", False), ("restore", False)])
 def test_a_misspelt_variable_holds_up_no_way_back(tmp_path: Path, stage: str, stops: bool) -> None:
-    text = f"slipway_own_variables: [slipway_stage]\nslipway_stage: {stage}\nslipway_backup: {{keep: 35d}}\n"
-    found = of_text(tmp_path, text)
+    restoring = PlaybookRun(stage).option("preflight", "restoring")
+    found = of_text(tmp_path, "slipway_backup: {keep: 35d}\n", restoring=restoring)
     assert (len(found.mistakes), len(found.warnings)) == (stops, not stops)
 
 

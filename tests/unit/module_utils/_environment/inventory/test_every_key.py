@@ -17,8 +17,10 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, path_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OF_REMOVAL, SETTINGS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import first_check
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
@@ -184,7 +186,9 @@ def test_no_value_of_another_type_ends_the_run_before_the_check() -> None:
             variables.get("slipway_login", {})["ca_file"] = ""
             at(variables, path[:-1])[path[-1]] = wrong
             try:
-                view(Environment(Settings.read(variables.get), Results({})), Run(), {}, str)
+                environment = Environment(Settings.read(variables.get), Results({}))
+                view(environment, CommandLine(), {}, str)
+                first_check.options(environment, Run(list(TAKES)), variables.get, {})
             except (AttributeError, TypeError, KeyError, ValueError) as error:
                 crashes.add(f"{path_text(path)}: {wrong}: {error}")
     assert not crashes, "\n".join(sorted(crashes))

@@ -9,10 +9,11 @@ import random
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from support.environments import Environment
 from support.inventories import CATALOGUE, of_folder, of_text
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT, load_yaml, role_names, tasks_of
 
+ALLOWED = {"__course": {"provisions": True}, "__plan": {"recorded": False}}
 UNVALIDATED = sorted(
     role
     for role in role_names()
@@ -43,27 +44,31 @@ def test_preflight_refuses_what_the_validation_of_a_role_refuses(tmp_path, seed)
 
 
 def test_a_site_validates_each_of_these_roles():
-    assert sorted(Environment("local", slipway_stage="build").of("slipway.run.validates")) == UNVALIDATED
+    assert sorted(PlaybookRun("site").option("preflight", "roles")) == UNVALIDATED
 
 
 @pytest.mark.parametrize(
-    ("given", "wanted"),
+    ("playbook", "given", "call", "wanted"),
     [
-        ({"slipway_stage": "build", "ansible_run_tags": ["ingress", "eks"]}, ["ingress"]),
+        ("site", {"ansible_run_tags": ["ingress", "eks"]}, 0, ["ingress"]),
         (
-            {"slipway_stage": "provision", "cluster_provider": "existing", "observability_profile": "off", "slipway_backups": {"keep": "7d"}},
+            "provision",
+            {"cluster_provider": "existing", "observability_profile": "off", "slipway_backups": {"keep": "7d"}},
+            0,
             ["ingress", "postgres", "secrets", "backup"],
         ),
-        ({"slipway_stage": "promote"}, ["release"]),
+        ("promote", {}, 0, ["release"]),
         (
-            {"slipway_stage": "promote", "slipway_guest_of": "host", "provision": True, "__slipway_allowed": True},
+            "promote",
+            {"slipway_guest_of": "host", "provision": True} | ALLOWED,
+            1,
             ["ingress", "postgres", "secrets", "observability", "backup", "release"],
         ),
-        ({"slipway_stage": "rollback", "slipway_needs": ["cluster_result"]}, []),
+        ("rollback", {}, 0, []),
     ],
 )
-def test_the_input_of_a_role_that_does_not_run_stops_nothing(given, wanted):
-    assert Environment("local", **given).of("slipway.run.validates") == wanted
+def test_the_input_of_a_role_that_does_not_run_stops_nothing(playbook, given, call, wanted):
+    assert PlaybookRun(playbook, **given).option("preflight", "roles", call) == wanted
 
 
 def test_an_input_that_the_playbooks_derive_counts_only_on_the_command_line(tmp_path):

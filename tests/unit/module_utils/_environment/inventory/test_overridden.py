@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.inve
 from support.environments import PLAYBOOKS, Environment
 from support.inventories import CATALOGUE, of_text
 from support.roles import trusted
-from support.steps import PROVISIONING, brought_in, called
+from support.steps import SITE, brought_in, called
 from support.tree import load_yaml
 
 ON_AWS = {"cluster_provider": "eks", "registry_provider": "ecr", "postgres_provider": "rds"}
@@ -59,7 +59,7 @@ def warned(folder: Path, names: set[str], **others: Any) -> set[str]:
 
 
 def test_an_input_that_site_yml_sets_is_passed_on_or_not_offered(tmp_path: Path) -> None:
-    files = set().union(*(reached(PLAYBOOKS / f"{stage}.yml") for stage in ("build", "provision", "deploy")))
+    files = reached(SITE)
     names = set().union(*map(overridden, files)) - PASSED_ON.keys()
     assert {"release_dns", "release_tree_objects", "release_signer"} <= names
     assert names.intersection(CATALOGUE.names) == set()
@@ -79,7 +79,7 @@ def test_the_role_gets_the_value_of_the_inventory(name: str) -> None:
     value, others, file = PASSED_ON[name]
     role, given = CATALOGUE.roles[name], {name: value, "slipway_stage": "provision", **others}
     prod = Environment("prod", **given)
-    assert role != "ingress" or called(PROVISIONING, "ingress", prod) == ["set_fact", "ingress"]
+    assert role != "ingress" or called("provision", "ingress", prod) == ["set_fact", "ingress"]
     [noted] = [trusted(task[SET_FACT]) for task in load_yaml(PLAYBOOKS / f"tasks/{file}.yml") if SET_FACT in task]
     [passed] = [task["vars"][name] for task in load_yaml(PLAYBOOKS / f"tasks/{role}.yml") if name in task.get("vars", ())]
     assert Environment("prod", **given, **noted, __passed=trusted(passed)).of("__passed") == value
@@ -97,4 +97,4 @@ def test_a_value_that_slipway_knows_better_has_a_warning(tmp_path: Path) -> None
 
 @pytest.mark.parametrize("name", ["local", "prod"])
 def test_other_gateways_need_no_task_for_the_network(name: str) -> None:
-    assert called(PROVISIONING, "ingress", Environment(name, slipway_stage="provision")) == ["ingress"]
+    assert called("provision", "ingress", Environment(name, slipway_stage="provision")) == ["ingress"]

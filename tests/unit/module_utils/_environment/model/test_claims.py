@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from support.actions import run
-from support.environments import Environment
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT
 
 SERVICES = ("hello", "herald")
@@ -36,8 +36,8 @@ def results(services: tuple[str, ...] = SERVICES) -> dict[str, Any]:
 
 
 def names(**given: Any) -> set[str]:
-    site = {"slipway_stage": "build", "__slipway_deploys": True, "__slipway_score": score()}
-    wanted = Environment("prod", **site, **given).of("lookup('slipway.platform.environment', 'claims')")
+    run = PlaybookRun("site", "prod", __slipway_score=score(), **given)
+    wanted = run.option("aws_ownership", "wanted")
     hosts = wanted["hosts"]["names"] if wanted["hosts"] else []
     return {*hosts, *(name for claim in wanted["claims"] for name in claim["names"])}
 

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import error_texts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
@@ -140,11 +140,11 @@ def test_everything_that_is_missing_is_named_at_once() -> None:
 @pytest.mark.parametrize(
     ("run", "left", "absent"),
     [
-        (Run(), (), []),
-        (Run(tags=["postgres"]), ("registry",), ["eks_result"]),
-        (Run(tags=["postgres", "eks"]), ("registry",), []),
-        (Run(skipped=["registry", "eks"]), (), ["eks_result", "registry_result"]),
-        (Run(stage="provision"), (), ["registry_result"]),
+        (Run(list(TAKES)), (), []),
+        (Run(["postgres"]), ("registry",), ["eks_result"]),
+        (Run(["postgres", "eks"]), ("registry",), []),
+        (Run([role for role in TAKES if role not in ("registry", "eks")]), (), ["eks_result", "registry_result"]),
+        (Run([role for role in TAKES if role not in ("registry", "image", "release")]), (), ["registry_result"]),
         (Run(needs=["cluster_result", "release_result"]), ("eks",), ["release_result"]),
         (Run(needs=[]), (), []),
     ],

@@ -11,9 +11,9 @@ from dataclasses import fields
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import view
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support.tree import CHECKOUT, CORE
@@ -35,7 +35,7 @@ def test_no_name_is_declared_twice() -> None:
 
 def test_playbooks_get_the_values_of_every_feature() -> None:
     environment = Environment(Settings(), Results({}))
-    whole = view.view(environment, Run(), {}, str)
+    whole = view.view(environment, CommandLine(), {}, str)
     for key, derive in (each for feature in FEATURES for each in feature.view.items()):
         assert whole[key] == derive(environment), key
 

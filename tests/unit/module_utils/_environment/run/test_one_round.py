@@ -13,8 +13,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.slipway.platform.plugins.plugin_utils import _inventory
 from support.actions import run
-from support.environments import Environment
 from support.roles import trusted
+from support.runs import PlaybookRun
 
 # Each mistake is a phrase of its line, with the place that it changes and the value that it writes there.
 OF_INVENTORY = {
@@ -68,18 +68,16 @@ def answer(folder, monkeypatch, changes, **of_run):
     loader = DataLoader()
     variables = loader.load_from_file(str(folder / "all.yml"), trusted_as_template=True)
     templar = Templar(loader, variables=variables)
-    monkeypatch.setattr(_inventory, "judge", lambda *_: partial(_inventory.problems, variables, {}, templar))
-    site = {"slipway_stage": "build", "__slipway_deploys": True}
-    local = Environment("local", **{**site, **trusted(inventory), **of_run})
+    local = PlaybookRun(of_run.pop("playbook", "site"), **{**trusted(inventory), **of_run})
+    derived, restoring = local.defaults("preflight"), local.option("preflight", "restoring")
+    judge = partial(_inventory.problems, variables, {}, templar, restoring=restoring)
+    monkeypatch.setattr(_inventory, "judge", lambda *_: judge)
     result = run(
         "preflight",
         environment="local",
         inventory=True,
-        settings=local.of("slipway.run.to_be_set"),
-        tags=local.of("slipway.run.roles"),
-        has_home=bool(local.of("slipway.home")),
-        problems=local.of("slipway.run.problems"),
-        prerequisites=local.of("lookup('slipway.platform.environment', 'prerequisites')"),
+        **{name: derived[name] for name in ("settings", "tags", "problems", "prerequisites")},
+        has_home=local.option("preflight", "has_home"),
         directory=str(folder / "state"),
         **files["options"],
     )
@@ -137,8 +135,8 @@ def test_a_bare_amount_gets_the_remedy_that_works(tmp_path, monkeypatch, change,
 @pytest.mark.parametrize("stage", ["deploy", "rollback"])
 @pytest.mark.parametrize("name", ["slipway_domain", "slipway_namespace", "slipway_secrets"])
 def test_a_setting_with_an_undefined_variable_has_one_line(tmp_path, monkeypatch, name, stage):
-    changes = [(f"inventory.{name}", "{{ my_own }}"), ("inventory.slipway_stage", stage)]
-    result = answer(tmp_path, monkeypatch, changes)
+    changes = [(f"inventory.{name}", "{{ my_own }}")]
+    result = answer(tmp_path, monkeypatch, changes, playbook=stage)
     assert (["uses `my_own`" in line for line in result["findings"]], list(result.get("warnings", ()))) == ([True], [])
 
 
@@ -203,8 +201,8 @@ def test_an_odd_value_of_a_service_hides_no_other_mistake(tmp_path, monkeypatch,
 @pytest.mark.parametrize(
     "of_run",
     [
-        {"slipway_stage": "promote"},
-        {"slipway_stage": "rollback"},
+        {"playbook": "promote"},
+        {"playbook": "rollback"},
         {"release_result": {"services": {}}},
         {"deploy_service": "shop"},
     ],

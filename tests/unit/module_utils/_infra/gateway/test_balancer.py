@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.de
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support import environments
 from support.actions import run
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT
 
 from simulator.world.alb import quotas
@@ -21,9 +22,9 @@ from simulator.world.alb.attach import Attached
 from simulator.world.alb.rules import rules
 
 
-def mistakes(services, roles=("release",), **more):
+def mistakes(services, **more):
     given = {"ingress_provider": "aws", "ingress_aws": {"zone": "example.com", **more}, "observability_profile": "off"}
-    return balancer_mistakes(Environment(Settings.read(given.get), Results({}), {"services": services}, roles=roles))
+    return balancer_mistakes(Environment(Settings.read(given.get), Results({}), {"services": services}))
 
 
 def service(count, host="shop.example.com", path="/", **more):
@@ -71,7 +72,6 @@ def test_the_check_agrees_with_the_load_balancer():
 def test_the_message_names_the_quota(routes, settings, said):
     [found] = mistakes({"shop": routes}, **settings)
     assert found.startswith(said)
-    assert mistakes({"shop": routes}, roles=("postgres",), **settings) == []
 
 
 @pytest.mark.slow
@@ -79,7 +79,9 @@ def test_the_playbooks_get_the_mistakes_of_prod():
     services = environments.Environment("prod").of("slipway_services")
     score = run("score_info", services=services, project_dir=str(CHECKOUT), namespace="hello", domain="example.com")
     score["services"]["hello"]["routes"] *= 100
-    prod = environments.Environment("prod", __slipway_score=score, slipway_stage="build")
+    prod = environments.Environment("prod", __slipway_score=score)
     found = prod.of("slipway.balancer_mistakes")[0]
     assert "AWS's quota is 100" in found
-    assert prod.of("slipway.opening.balancer") is True
+    for tag, refuses in (("all", True), ("release", True), ("postgres", False)):
+        site = PlaybookRun("site", "prod", __slipway_score=score, ansible_run_tags=[tag])
+        assert site.reaches("Refuse routes that AWS's load balancer can't take") is refuses

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import random
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -18,16 +17,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.appl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.teardown import Seen, Teardown
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates import declaration as certificates
-from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import declaration as gateway
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import listeners, task
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import GatewaySpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support import kube_api
 from support.actions import run
+from support.runs import PlaybookRun
 from support.score import images, only, render, write
 
 API = "gateway.networking.k8s.io/v1"
@@ -274,11 +272,12 @@ def test_both_authorities_are_trusted() -> None:
 
 
 def test_only_runs_that_attach_routes_ask_for_the_gateway() -> None:
-    asking = [Run(), Run(tags=["ingress"]), Run(tags=["release"]), Run(stage="promote", needs=[])]
-    others = [Run(tags=["charts"]), *(Run(stage=stage, needs=[]) for stage in ("rollback", "rollout", "status", "verify"))]
-    during = [replace(environment(), roles=each.roles, stage=each.stage) for each in (*asking, *others)]
-    assert [gateway.view(each)["kubeconfig"] for each in during] == ["/k"] * len(asking) + [""] * len(others)
-    assert not gateway.view(replace(environment(slipway_tree={"path": "tree"}), roles=["release"]))["kubeconfig"]
+    def asks(playbook: str, *tags: str) -> bool:
+        own = {"ingress_provider": "existing", "cluster_provider": "existing", "cluster_kubeconfig": "/k"}
+        return PlaybookRun(playbook, ansible_run_tags=list(tags or ["all"]), **own).reaches("gateway_info")
+
+    assert all([asks("site"), asks("site", "ingress"), asks("site", "release"), asks("promote")])
+    assert not any([asks("site", "charts"), *map(asks, ("rollback", "rollout", "status", "verify"))])
 
 
 def test_routes_that_cannot_be_listed_stop_all_but_a_rollback(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -12,8 +12,8 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import seconds_in
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import rules, scrape, tuning
 from support.actions import run
-from support.environments import Environment
 from support.observability import scene
+from support.runs import PlaybookRun
 from support.tree import CHECKOUT
 
 SHOP = scene(objectives={"availability": 99.9, "latency": {"quantile": 0.99, "milliseconds": 300}})
@@ -112,12 +112,12 @@ def test_a_run_names_the_alerts_that_are_off_or_absent(module: str, options: dic
     ],
 )
 def test_the_first_check_names_a_mistake(given: Any, message: str) -> None:
-    checks = Environment("prod", slipway_stage="provision", observability_alerts=given).of("slipway.run.problems")
+    checks = PlaybookRun("provision", "prod", observability_alerts=given).option("preflight", "problems")
     assert message in " ".join(check["message"] for check in checks)
 
 
 def test_the_first_check_names_all_wrong_alerts_at_once() -> None:
     given = {"DeadMansSwitch": False, "podpending": False, "PageDown": False, "RedisDown": {"for": "soon"}}
-    checks = Environment("prod", slipway_stage="provision", observability_alerts=given).of("slipway.run.problems")
+    checks = PlaybookRun("provision", "prod", observability_alerts=given).option("preflight", "problems")
     said = " ".join(check["message"] for check in checks)
     assert [name for name in given if name not in said] == ["PageDown"]

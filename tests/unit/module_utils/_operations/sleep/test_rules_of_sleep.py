@@ -12,13 +12,12 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import covered, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import error_texts, refusal
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import sleep
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import ASLEEP, WAKING, Night
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, asleep, expression
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import timetable
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.setting import Setting
+from support.runs import PlaybookRun
 
 OFFICE = {"allowed": True, "awake": {"days": ["mon-fri"], "from": "07:00", "to": 19 * 60, "zone": "Europe/Berlin"}}
 MONDAY, HOUR = datetime(2026, 11, 29, 23, tzinfo=UTC), timedelta(hours=1)  # midnight in Berlin
@@ -73,23 +72,27 @@ def test_a_mistake_in_the_setting_is_named(value: dict[str, Any], said: str) -> 
 
 
 @pytest.mark.parametrize(
-    ("run", "wanted"),
+    ("playbook", "given", "wanted"),
     [
-        (Run(), "wakes"),
-        (Run(tags=["image"]), "goes on"),
-        (Run(checks=True), "stops"),
-        (Run(needs=[], stage="promote"), "wakes"),
-        (Run(needs=[], stage="promote", resumes=True), "stops"),
-        (Run(needs=[], stage="backup", reads=True), "goes on"),
-        (Run(needs=[], stage="drill", reads=True), "wakes"),
-        (Run(needs=[], stage="certificates"), "goes on"),
-        (Run(needs=[], stage="rollback"), "goes on"),
-        (Run(stage="dump"), "stops"),
-        (Run(needs=[], stage="one that comes later"), "wakes"),
+        ("site", {}, "wakes"),
+        ("site", {"ansible_run_tags": ["image"]}, "goes on"),
+        ("site", {"ansible_check_mode": True}, "stops"),
+        ("promote", {}, "wakes"),
+        ("promote", {"resume": True}, "stops"),
+        ("backup", {}, "wakes"),
+        ("backup", {"list": True}, "goes on"),
+        ("drill", {}, "wakes"),
+        ("certificates", {"renew": True}, "goes on"),
+        ("rollback", {}, "goes on"),
+        ("dump", {}, "stops"),
     ],
 )
-def test_each_run_wakes_the_environment_or_says_that_it_sleeps(run: Run, wanted: str) -> None:
-    assert sleep.meeting(run) == wanted
+def test_each_run_wakes_the_environment_or_says_that_it_sleeps(playbook: str, given: dict, wanted: str) -> None:
+    asleep = {"__slipway_returned": {"asleep": "since noon"}, "__slipway_lease": {"asleep": "since noon"}}
+    run = PlaybookRun(playbook, **given, **asleep)
+    stops = bool(run.option("results_info", "wake"))
+    wakes = not stops and run.reaches("Wake the environment with the Lease")
+    assert (stops, wakes) == (wanted == "stops", wanted == "wakes")
 
 
 def test_the_nights_do_not_age_a_backup() -> None:

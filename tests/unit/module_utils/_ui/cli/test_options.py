@@ -12,7 +12,6 @@ import jinja2
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import model
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Switches
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.inventory_cache import Note
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
@@ -62,7 +61,7 @@ def in_file(path):
         if "{{" in text or "{%" in text:
             names |= {node.name for node in JINJA.parse(text.replace("\\", "")).find_all(jinja2.nodes.Name)}
             names |= set(re.findall(r"vars', '(\w+)'", text))  # the lookup, for a name that is a word of Jinja
-        for name in re.findall(r"^[\w./]+\.yml$", text.removeprefix("{{ __slipway_playbooks }}/")):
+        for name in re.findall(r"^[\w./]+\.yml$", text.removeprefix("{{ __tasks }}/")):
             used += [folder / name for folder in (path.parent, PLAYBOOKS, PLAYBOOKS / "tasks")]
         for name in re.findall(r"slipway\.platform\.(\w+)", text):
             used += [CHECKOUT / f"plugins/lookup/{name}.py", *CHECKOUT.glob(f"roles/{name}/[tv]*/*.yml")]
@@ -70,7 +69,7 @@ def in_file(path):
             used.append(CHECKOUT / "plugins/module_utils/_environment/model/promotion_settings.py")
             names |= {each.name for each in fields(Request)} if "'planning')" in text else set()
         if "slipway.conditions" in text:
-            names |= {switch.name for switch in fields(Switches)}
+            used.append(CHECKOUT / "plugins/module_utils/_environment/model/command_line.py")
     return names, used
 
 

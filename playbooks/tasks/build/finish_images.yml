@@ -1,0 +1,28 @@
+---
+- name: Show the promoted services, which are not built
+  ansible.builtin.debug:
+    msg: "{{ __slipway_serving.notes }}"
+  when: slipway.kept.all
+  tags: image
+  vars:
+    __slipway_heading: The promoted services, which are not built
+
+- name: Check the bypass for the checkout before anything is provisioned
+  slipway.platform.serving_admit:
+    store: "{{ slipway.store }}"
+    scope: "{{ __slipway_scope }}"
+    images: "{{ image_result.images }}"
+  when: checkout | default(false) | bool and 'deploy' in __site_stages
+  tags: image
+
+- name: Add the given tag to the images
+  ansible.builtin.include_tasks: "{{ __tasks }}/build/tag_images.yml"
+  when: tag is defined and not ansible_check_mode
+  tags: image
+
+# A later run with --tags release needs an image of every service.
+- name: Add the images of earlier runs to the result
+  ansible.builtin.set_fact:
+    image_result: "{{ __slipway_returned.results.image_result | default({}) | combine(image_result, recursive=true) }}"
+  when: deploy_service is defined
+  tags: image

@@ -1,0 +1,5 @@
+---
+- name: Stop if a host name leads to another environment
+  ansible.builtin.fail:
+    msg: "{{ slipway.guests.unreachable }}"
+  when: guests_result is defined and slipway.guests.unreachable | length > 0

@@ -1,0 +1,16 @@
+---
+# The beginning of a stage of site.yml.
+- name: Begin the stage
+  tags: always
+  block:
+    - name: Check everything, take the Lease, and read the services
+      ansible.builtin.include_tasks: "{{ __tasks }}/opening/site.yml"
+      when: slipway_stage == __site_stages | first
+
+    - name: Take the Lease, if the cluster did not answer in an earlier stage
+      ansible.builtin.include_tasks: "{{ __tasks }}/state/lease.yml"
+      when: __slipway_lease.held | default(none) is false and __lease_required
+
+    - name: Note the start time of the stage
+      ansible.builtin.set_fact:
+        __slipway_stages: "{{ __slipway_stages | default([]) + [{'name': slipway_stage, 'started': now().timestamp()}] }}"

@@ -1,0 +1,35 @@
+---
+# Follows the role of the cluster, before any other role changes something in it.
+- name: Take the Lease, if the cluster did not answer before
+  ansible.builtin.include_tasks:
+    file: "{{ __tasks }}/state/lease.yml"
+    apply: {tags: always}
+  vars:
+    __lease_required: "{{ __provisions_in_cluster | default(true) }}"
+  when: __slipway_lease.held | default(none) is false
+  tags: always
+
+- name: Look for absent data
+  ansible.builtin.include_tasks:
+    file: "{{ __tasks }}/checks/absent_data.yml"
+    apply: {tags: always}
+  vars:
+    __start_begins: true
+  when: __slipway_start.again | default(false)
+  tags: always
+
+- name: Check that the cluster can take metrics and logs
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/observability_cluster.yml"
+  when: cluster_provider != 'kind' and slipway.observed
+  tags: [ingress, observability]
+
+# A rebuild has no credentials yet; the role checks again.
+- name: Check that the team's monitoring stack can be used
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/observability_stack.yml"
+  when: __rebuild is not defined and slipway.stack.checked_first
+  tags: observability
+
+- name: Ensure that OpenShift admits the pods of the roles
+  ansible.builtin.include_tasks: "{{ __tasks }}/provision/openshift.yml"
+  when: ingress_provider == 'openshift'
+  tags: always
