@@ -125,8 +125,8 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         _secrets(same),
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
         _routed(same),
-        [(each.name, question) for each in same for question in each.questions],
-        [(each.name, guess) for each in same for guess in each.guesses],
+        _questions(same),
+        _guesses(same),
         promotion.advice(same),
     )
 
@@ -138,6 +138,14 @@ def _routed(drafts: Sequence[Draft]) -> list[str]:
 
 def _secrets(drafts: Sequence[Draft]) -> list[tuple[str, str]]:
     return [(each.name, name) for each in drafts for name in score_text.to_set(each)]
+
+
+def _questions(drafts: Sequence[Draft]) -> list[tuple[str, Question]]:
+    return [(draft.name, question) for draft in drafts for question in draft.questions]
+
+
+def _guesses(drafts: Sequence[Draft]) -> list[tuple[str, Guess]]:
+    return [(draft.name, guess) for draft in drafts for guess in draft.guesses]
 
 
 def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:
