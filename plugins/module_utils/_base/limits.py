@@ -201,9 +201,10 @@ class Unreadable(InvalidInput, ValueError):
 class NotText(Unreadable):
     """``before``: the text up to the first byte that is no UTF-8."""
 
-    def __init__(self, where: str, before: str = "") -> None:
+    def __init__(self, where: str, before: str = "", remedy: str = SAVE_AS_UTF_8) -> None:
+        self.remedy = remedy
         self.line, self.column = before.count("\n") + 1, len(before) - before.rfind("\n")
-        super().__init__(f"{where} {NOT_UTF_8} (line {self.line}); {SAVE_AS_UTF_8}")
+        super().__init__(f"{where} {NOT_UTF_8} (line {self.line}); {remedy}")
 
 
 def read_file(path: Path, limit: Limit) -> bytes:
@@ -226,7 +227,7 @@ def decode(data: bytes, where: str) -> str:
     except UnicodeDecodeError as error:
         raise NotText(where, error.object[: error.start].decode()) from None
     if "\0" in text:  # UTF-16 without a mark is valid UTF-8, with a zero beside each letter
-        raise NotText(where, text.partition("\0")[0])
+        raise NotText(where, text.partition("\0")[0], f"{SAVE_AS_UTF_8}, and without the control character NUL")
     return text
 
 

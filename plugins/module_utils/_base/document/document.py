@@ -21,7 +21,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document im
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem, path_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import (
     NOT_UTF_8,
-    SAVE_AS_UTF_8,
     SCORE,
     Limit,
     NotText,
@@ -158,7 +157,7 @@ def text_in(path: Path, limit: Limit, absent: str = "") -> str | Problem:
     except FileNotFoundError:
         return Problem(file, 1, 1, "", "there is no such file", absent)
     except NotText as error:
-        return Problem(file, error.line, error.column, "", NOT_UTF_8, SAVE_AS_UTF_8)
+        return Problem(file, error.line, error.column, "", NOT_UTF_8, error.remedy)
     except Unreadable as error:
         return Problem(file, 1, 1, "", error.message.removeprefix(f"{file} "))
     except OSError as error:

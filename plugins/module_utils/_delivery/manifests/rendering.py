@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, RENDERED, RENDERED_OBJECTS, SAVE_AS_UTF_8, NotText, decode
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, RENDERED, RENDERED_OBJECTS, NotText, decode
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, files, helm, kustomization, objects, restarts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Found, Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.programs import Program
@@ -64,7 +64,7 @@ def _in_utf_8(path: str, content: bytes, is_stored: bool) -> bytes:
     try:
         return decode(content, path).encode()
     except NotText as error:
-        raise Refused(Finding(path, "", NOT_UTF_8, SAVE_AS_UTF_8, error.line)) from None
+        raise Refused(Finding(path, "", NOT_UTF_8, error.remedy, error.line)) from None
 
 
 def _plain(contents: Mapping[str, bytes], is_strict: bool) -> list[Found]:
