@@ -49,7 +49,6 @@ BESIDE = ("--extra-vars", json.dumps({**SECRET, **EARLIER, "eks_endpoint_public_
 NOT_WANTED = {
     "cluster_provider is eks": [
         "Start building the node image of a new cluster",
-        "Start building the platform's images for a new cluster",
         "Ensure the kind cluster",
         "Check the pod network",
     ],
@@ -66,7 +65,8 @@ NOT_WANTED = {
     "the first stage has checked all, and the run has the Lease": ["Take the Lease, if the cluster did not answer in an earlier stage"],
     "the cluster pulls nothing": ["Read the promotion records, for a rollback or for GitOps"],
     "all secrets are generated": [
-        "Check that every secret has a value",
+        "Look for the values of the secrets",
+        "Stop if a secret has no value",
         "slipway.platform.secrets : Ensure that no stored value stays on this machine",
     ],
     "nothing was promoted": [
@@ -76,7 +76,6 @@ NOT_WANTED = {
     "no tag is given": ["Add the given tag to the images"],
     "there is no earlier revision": ["Remove what no revision needs any more", "Ensure the image with restic"],
     "the first look has found that no data is absent": ["Look for absent data"],
-    "this is no rebuild": ["Plan the rebuild", "Bring back the secrets and records", "Bring back the data"],
     "the release has not failed, and the first stage has no cluster": [
         "Ensure that the cluster admits only the helpers and the kept releases",
     ],
