@@ -4,18 +4,18 @@
 
 from __future__ import annotations
 
-import json
 import os
 import sys
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._images.go import task
 
 
 def main() -> None:
     os.nice(19)  # it takes only the time that the run's own steps leave
     try:
-        task.go_program(json.load(sys.stdin), False, lambda _line: None)
+        task.go_program(read_json(sys.stdin.read(), "the options"), False, lambda _line: None)
     except SlipwayError as error:
         sys.exit(error.message)
 
