@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import MISSING_PAUSE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import below
@@ -45,7 +46,7 @@ def warnings(context: Context) -> Iterator[str]:
         hook, name = below(container, "lifecycle", "preStop"), container["name"]
         if hook and _pause(hook) is None:
             cause = f"the preStop of {name} replaces the pause before SIGTERM, so the load balancer loses requests"
-            path = (*pods.template_path(main), "spec", "containers", index, "lifecycle", "preStop")
+            path: KeyPath = (*pods.template_path(main), "spec", "containers", index, "lifecycle", "preStop")
             remedy = f'let it begin with a pause, as in [sh, -c, "sleep 5; ..."]{omissions.offer(main, path)}'
             text = f"{main.file}: {main.title}: {cause}; {remedy}"
             yield dangers.of_files(text, MISSING_PAUSE, context.name, context.workload, [name])
