@@ -3,11 +3,13 @@
 """The interface between a feature and its environment. Each feature has a ``FEATURE`` in its ``declaration.py``.
 
 Nearly every task imports all of these files, so they import little, and name the options of modules as text.
+The declaration of an add-on imports the add-on's other files only inside the functions that need them.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
@@ -111,6 +113,8 @@ class SettingsLike(Protocol):
     @property
     def rds_names(self) -> list[str]: ...
     @property
+    def embedded_name(self) -> str: ...
+    @property
     def waiting_dir(self) -> str: ...
     def unlisted_secrets(self, where: str, names: Iterable[str]) -> list[Problem]: ...
 
@@ -155,13 +159,23 @@ class Feature(NamedTuple):
     """Additions to the inputs of roles, for those whose keys the role leaves to a module."""
     reads: Mapping[str, Any] = {}
     """The default of each setting that only this feature reads. It also gives the type: a text, a number, () or {}."""
+    effective: Mapping[str, Callable[[Callable[[str], Any]], Any]] = {}
+    """For a setting whose default depends on others: returns the value that applies, from a reader of variables."""
     mistakes: Callable[[SettingsLike], Iterable[Problem]] = lambda _: ()
     """Finds invalid values. With one, a run does not even read the environment's state."""
     conflicts: Callable[[EnvironmentLike], Iterable[Problem]] = lambda _: ()
     """Finds the other mistakes. The subject of each problem of both is the key path of its setting."""
+    prerequisites: Mapping[str, Callable[[Any, str, Path], Iterable[Problem]]] = {}
+    """Checks the files and accounts that a variable names. Takes its value, the environment and the project folder."""
     view: Mapping[str, Callable[[EnvironmentLike], Any]] = {}
     """The derived values, which playbooks read as ``slipway.<key>``."""
+    conditions: Mapping[str, Callable[[EnvironmentLike], bool]] = {}
+    """The answers that playbooks read as ``slipway.conditions.<key>``."""
     charts: Callable[[EnvironmentLike], Mapping[str, Mapping[str, Any]]] = lambda _: {}
     """Returns the values of the charts of ``helm.catalog`` that it needs, by the name of the release."""
+    installs_chart: Callable[[SettingsLike, Mapping[str, Any]], bool] = lambda _settings, _chart: False
+    """Tells whether the feature installs an item of ``slipway_charts``, in place of the role charts."""
+    notes: Callable[[EnvironmentLike], Iterable[str]] = lambda _: ()
+    """Returns its lines for the summary of site.yml."""
     dangers: Sequence[Danger] = ()
     """The kinds of danger that its checks refuse, and that ``slipway_waivers`` may name."""

@@ -22,9 +22,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.clone import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Description
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Refusals, gaining, images_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry, Served, shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import migration, smoke_pods
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history

@@ -18,11 +18,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.declaration import CHECKOUT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import folder
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger, options, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.bundle import Bundle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import gitops_repository
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Served, described, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.shared import state_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -80,7 +80,7 @@ class ReleaseState:
         """The manifests at the place that the run changes: the tree, or the cluster."""
         if not self.scope["tree"]:
             return self.current.manifests if self.current else ()
-        return folder.services_in(Path(self.scope["tree"], self.environment))
+        return gitops_repository.services_in(Path(self.scope["tree"], self.environment))
 
     def served(self, listed: Collection[str]) -> dict[str, Served]:
         """Return the services. Older records do not tell which were removed, so there only those in ``listed`` or in the tree count."""

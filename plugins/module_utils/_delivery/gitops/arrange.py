@@ -16,8 +16,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 
 KUSTOMIZATION = "kustomization.yaml"
-ADMIN = "_admin"
-"""The folder in that of the environment that is applied with the controller's own rights (layout.py)."""
 
 
 def arrange(manifests: Sequence[Object], shared: str = "", included: Sequence[str] = ()) -> dict[str, str]:

@@ -21,11 +21,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import images_by_container
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux, stamps
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.clone import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import ADMIN, Clone
 
 _EARLY = "the cluster has an earlier flux.yaml, with which a failed migration holds back all services: apply the committed one (docs/deliver/gitops.md)"
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rules of ``slipway_tree`` for Flux: its installation, and the charts that it installs in place of the role."""
+"""The variable ``slipway_tree``, its dangers, and its rules for Flux: the installation, and the charts it installs."""
 
 from __future__ import annotations
 
@@ -11,10 +11,31 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_option_on
+from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, values
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import dangers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
+PLAIN_TEXT = Danger(
+    "plain_text_in_git",
+    "settings, as the refusal names them",
+    "A value that ansible-vault encrypts, or that is named like a credential, is written to the GitOps repository.",
+)
+ROLLOUT = Danger(
+    "gitops_without_rollout",
+    "services",
+    "With GitOps, users get a new version without all the checks of its canary or blue/green rollout.",
+)
+SMOKE = Danger("gitops_without_smoke", "services", "With GitOps, users get a new version without its smoke tests.")
+MIGRATION_PLAN = Danger(
+    "gitops_without_migration_plan",
+    "services",
+    "With GitOps, a migration runs although nothing has checked its SQL.",
+)
+ORDER = Danger(
+    "gitops_without_order",
+    "services",
+    "The files name no controller, so new pods may start before their migration has ended.",
+)
 ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
 """For kustomize-controller. By default, it looks at a dependency twice a minute, and a correction waits for the pods that it should replace."""
 _LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
@@ -38,10 +59,14 @@ def is_pulled(settings: SettingsLike, item: Mapping[str, Any]) -> bool:
     return _takes_charts(settings) and not _obstacle(item) and (item.get("pulled") is None or is_option_on(item["pulled"]))
 
 
-def notes(environment: EnvironmentLike, own: list[Mapping[str, Any]]) -> list[str]:
-    """Name the charts of the team that Flux can't install."""
-    staying = [item for item in own if _takes_charts(environment.settings) and item.get("pulled") is None and _obstacle(item)]
-    return [f"runs install the chart {item.get('name')}, not Flux, because {_obstacle(item)}" for item in staying]
+def notes(environment: EnvironmentLike) -> Iterator[str]:
+    """Say that the release is not running yet, and name the charts of the team that Flux can't install."""
+    if not (path := environment.tree.get("path")):
+        return
+    yield f"with GitOps, the cluster runs this release after you have committed and pushed {path}"
+    for item in charts.own(environment):
+        if _takes_charts(environment.settings) and item.get("pulled") is None and _obstacle(item):
+            yield f"runs install the chart {item.get('name')}, not Flux, because {_obstacle(item)}"
 
 
 def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
@@ -50,6 +75,8 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
     yield from _pulled_charts(settings)
     # Only a run that points Flux at the tree needs the files; a pipeline that releases has none.
     if "charts" in environment.roles and installs(settings) and isinstance(login, Mapping):
+        from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
+
         yield from unreadable(login, Path.cwd())
 
 
@@ -146,4 +173,12 @@ def _obstacle(item: Mapping[str, Any]) -> str:
 _VARIABLES: Variables = {
     "slipway_tree": ("Folder in the GitOps repository that gets the manifests.", {"like": "manifest_tree.tree", "optional": True}),
 }
-FEATURE = Feature(_VARIABLES, conflicts=conflicts, charts=chart, dangers=dangers.ALL)
+FEATURE = Feature(
+    _VARIABLES,
+    conflicts=conflicts,
+    conditions={"installs_flux": lambda environment: installs(environment.settings)},
+    charts=chart,
+    installs_chart=is_pulled,
+    notes=notes,
+    dangers=(PLAIN_TEXT, ROLLOUT, SMOKE, MIGRATION_PLAN, ORDER),
+)

@@ -18,9 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, Unreadable, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import read_all
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import ADMIN
 
 _WRITTEN = "written by Slipway"
 _SUFFIXES = (".yaml", ".md")
@@ -38,15 +37,6 @@ class Change:
 def signed(path: str, text: str) -> str:
     """Return the text below a line that tells whose file it is."""
     return f"{_begin(path)}. The next run replaces changes.{' -->' if path.endswith('.md') else ''}\n{text}"
-
-
-def services_in(folder: Path) -> list[Object]:
-    """Return the manifests of the services in an environment's folder; none if a file is damaged."""
-    paths = [path for path in sorted(folder.glob("[!_]*/*.yaml")) if path.name != "kustomization.yaml"]
-    try:
-        return [each for path in paths for each in objects.load(read_file(path, MANIFESTS), str(path))]
-    except InvalidInput:  # the run writes it again
-        return []
 
 
 def changes(root: Path, folder: str, wanted: Mapping[str, str]) -> list[Change]:

@@ -19,8 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account, argocd, arrange, flux
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import ADMIN
 
 
 def files(puller: Puller, manifests: Sequence[Object]) -> dict[str, str]:

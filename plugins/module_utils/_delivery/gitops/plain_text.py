@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.waivers imp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.dangers import PLAIN_TEXT
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.declaration import PLAIN_TEXT
 
 Path = tuple[str, ...]
 _DISTINCT = 8  # a shorter text may well be part of another word by chance

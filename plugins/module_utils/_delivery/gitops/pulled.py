@@ -15,9 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, is_true
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.sync import REPOSITORY
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import ADMIN
 
 _MIGRATIONS = f"{labels.COMPONENT}=migration,{FLUX_OWNER}"
 _WAITS = ("DependencyNotReady", "HealthCheckCanceled")

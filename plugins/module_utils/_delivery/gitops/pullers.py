@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.switches im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import ADMIN
 
 _OF_THE_NAMESPACE = ("ExternalSecret", "LimitRange", "Namespace", "ResourceQuota", "Role", "RoleBinding", "SecretStore")
 FIRST = tuple(sorted([*_OF_THE_NAMESPACE, *(kind.kind for kind in account.BEFORE_PODS)]))

@@ -33,7 +33,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops 
     arrange,
     arrival,
     charts,
-    dangers,
     flux,
     folder,
     layout,
@@ -43,13 +42,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops 
     stamps,
     sync,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import Arrival
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.declaration import ROLLOUT, SMOKE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import adoption
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import Carried, carry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.folder import Change
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.lost_guards import lost_guards
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import gitops_repository
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import ADMIN
 
 _ENVIRONMENT = re.compile(r"\w[\w.-]*")
 _FLUX = "flux-system"
@@ -191,7 +193,7 @@ def _leaks(puller: Puller, root: Path, manifests: Sequence[Object], params: Mapp
     encrypted = params.get("encrypted") or ()
     leaks = [*plain_text.in_manifests([*manifests, *_entry_points(puller)], encrypted)]
     leaks += plain_text.in_charts(params.get("charts") or (), encrypted)
-    present = folder.services_in(root / puller.environment) if params.get("has_run") and leaks else []
+    present = gitops_repository.services_in(root / puller.environment) if params.get("has_run") and leaks else []
     known = {leak.subject for leak in plain_text.in_manifests(present, ())}
     for leak in leaks:
         if not (leak.is_guess and leak.subject in known):
@@ -207,8 +209,8 @@ def _lost_guards(
     """A release at once leaves out steps and smoke tests in any case."""
     if params.get("has_run"):
         return
-    skipped = (dangers.ROLLOUT, dangers.SMOKE) if place.at_once else ()
-    for guard in (*carried.lost, *dangers.lost_guards(carried.services, puller.controller)):
+    skipped = (ROLLOUT, SMOKE) if place.at_once else ()
+    for guard in (*carried.lost, *lost_guards(carried.services, puller.controller)):
         if guard.danger not in skipped:
             yield from guard.problems(waivers.of_task())
 

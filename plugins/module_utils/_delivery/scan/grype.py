@@ -15,8 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import anchore
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import ended_distribution
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import controls, coverage, database
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import survey
 
 _CONTROL = "slipway-control-"

@@ -6,17 +6,16 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import BEYOND_THE_SAMPLE
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import CLEAN, UNKNOWN, VULNERABLE, Finding, Image
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import Finding
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import CLEAN, UNKNOWN, VULNERABLE, Image
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.sample import NOTICE
 
-JSON_FILE = "scan.json"
 _SHOWN = 30
 """Rows besides the urgent findings of services. A base image alone has hundreds of findings."""
 # GitHub takes the severity from a score of CVSS.
@@ -27,11 +26,6 @@ _HIDDEN = "The image may have vulnerabilities that this scan could not find."
 _UPGRADE = "Upgrade the package, or the base image that brings it, and build again."
 _AGAIN = "Remove the cause that the result names, and scan again."
 _OTHERWISE = "Check these parts in another way."
-
-
-def saved_json(state_dir: Path) -> Path:
-    """Return where scan.yml saves the results of an environment's last scan on this machine."""
-    return state_dir / "reports" / JSON_FILE
 
 
 def lines(images: Sequence[Image], sample: bool = False) -> list[str]:

@@ -16,8 +16,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import controls
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
 
 # By the type of a package URL, lock files first.

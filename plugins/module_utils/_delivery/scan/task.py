@@ -25,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, Registries, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import BEYOND_THE_SAMPLE
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import JSON_FILE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import database, grype, model, report, running, sboms, signing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Image
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.running import Target
@@ -172,7 +173,7 @@ def _told(params: Mapping[str, Any], result: Result, check_mode: bool, progress:
         folder = Path(params["path"])
         files.make_private_folder(folder)
         saved = {"time": result.time, "database": result.database, "sample": result.sample, "images": list(map(asdict, result.images))}
-        files.write(folder / report.JSON_FILE, json.dumps(saved), 0o644)
+        files.write(folder / JSON_FILE, json.dumps(saved), 0o644)
         files.write(folder / "scan.sarif", json.dumps(report.sarif(result.images, fetch.version("grype"), result.sample)), 0o644)
         progress(f"reports: {folder}/scan.json and scan.sarif")
     return result

@@ -13,8 +13,7 @@ from pathlib import Path
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Finding
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.report import saved_json
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import Finding, saved_json
 
 _SHOWN = 10
 

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.profiles import known_profile
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES, Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
@@ -186,15 +187,8 @@ def _of_backups(environment: Environment) -> Iterator[Claim]:
         return
     host, _slash, folder = str(second.get("host")).partition("/")
     profile = second.get("profile") or ""
-    if ecr.is_ecr(host) and profile == _known_profile(profile):  # without its profile, a run creates nothing there
+    if ecr.is_ecr(host) and profile == known_profile(profile):  # without its profile, a run creates nothing there
         sources = environment.repositories if is_new else _unused_repositories(environment)
         names = ["/".join(filter(None, (folder, source))) for source in sources]
         place = {"region": ecr.region_of(host), "profile": profile}
         yield _claim(kinds.BACKUP_REPOSITORY, names, {}, **place)
-
-
-def _known_profile(profile: str) -> str:
-    # Nearly every task imports this file, and few need the backup storage.
-    from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.object_storage import known_profile
-
-    return known_profile(profile)

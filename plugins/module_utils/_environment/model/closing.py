@@ -9,9 +9,8 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 
 Command = Callable[..., str]
 """The command that starts a playbook, by the playbook's name."""
@@ -27,7 +26,7 @@ def closing(environment: Environment, command: Command, cli_prefix: str) -> dict
         },
         "notes": [
             *environment.serving.get("notes", ()),
-            *_pulled(environment),
+            *(note for feature in FEATURES for note in feature.notes(environment)),
             *filter(None, [cluster.get("note")]),
             *_notes(cluster, command),
             *_of_a_guest(environment),
@@ -36,16 +35,6 @@ def closing(environment: Environment, command: Command, cli_prefix: str) -> dict
         "requests": _requests(environment),
         "next_steps": _next_steps(environment, command, cli_prefix),
     }
-
-
-def _pulled(environment: Environment) -> list[str]:
-    path = environment.tree.get("path")
-    if not path:
-        return []
-    return [
-        f"with GitOps, the cluster runs this release after you have committed and pushed {path}",
-        *gitops.notes(environment, charts.own(environment)),
-    ]
 
 
 def _of_a_guest(environment: Environment) -> list[str]:

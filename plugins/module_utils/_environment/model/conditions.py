@@ -7,24 +7,21 @@ A role also runs without its setting while an earlier run has left something tha
 
 from __future__ import annotations
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 
 
 def view(environment: Environment) -> dict[str, bool]:
     settings, results = environment.settings, environment.results
     earlier_profile = results.of("observability").get("profile", "off")
     return {
-        "has_backups": bool(settings.slipway_backups or results.of("backup").get("scheduled")),
+        **{key: answer(environment) for feature in FEATURES for key, answer in feature.conditions.items()},
         "has_charts": _has_charts(environment),
         "has_observability": settings.profile != "off" or earlier_profile != "off",
         "has_ready_images": bool(environment.ready_images and architecture.of_nodes(environment)),
-        "has_velero": bool(velero.view(environment)["wanted"] or results.of("backup").get("velero")),
-        "installs_flux": gitops.installs(settings),
     }
 
 

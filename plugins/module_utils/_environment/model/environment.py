@@ -11,7 +11,6 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing.network import DATABASES
@@ -132,7 +131,7 @@ class Environment:
         return {name: values for feature in FEATURES for name, values in feature.charts(self).items()}
 
     def is_pulled(self, chart: Mapping[str, Any]) -> bool:
-        return gitops.is_pulled(self.settings, chart)
+        return any(feature.installs_chart(self.settings, chart) for feature in FEATURES)
 
     # --- registry
 

@@ -17,7 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.waivers imp
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
 
 Value = Callable[[str], Any]
 """The value of a variable of the inventory by its name; None if it has none."""
@@ -44,15 +43,11 @@ _PATHS = (*FILES, "slipway_project_dir", "slipway_state_dir", "slipway_images_lo
 """Like any path in Ansible, these may begin with ``~``."""
 
 _OF_FEATURES = {name: default for feature in FEATURES for name, default in feature.reads.items()}
+_EFFECTIVE = {name: rule for feature in FEATURES for name, rule in feature.effective.items()}
 
 
 def _written_empty(names: Iterable[str], value: Value) -> frozenset[str]:
     return frozenset(name for name in names if value(name) == "")
-
-
-def _effective(name: str, value: Value) -> Any:
-    """The default of the backups depends on the cluster."""
-    return backups.effective(value(name), value("cluster_provider")) if name == "slipway_backups" else value(name)
 
 
 def _text_of(name: str, given: object) -> str:
@@ -147,7 +142,7 @@ class Settings:
         known: dict[str, Any] = {"backups_off": is_off(value("slipway_backups"))}
         unset, mistyped = set(), []
         for name, default in DEFAULTS.items():
-            given = _effective(name, value)
+            given = _EFFECTIVE[name](value) if name in _EFFECTIVE else value(name)
             if given is None or given == "":
                 unset.add(name)
             elif name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):
@@ -301,7 +296,9 @@ class Settings:
 
 
 _NO_VARIABLES = ("own", "server_providers", "backups_off", "unset", "empty", "mistyped")
-_VARIABLES = [each.name for each in fields(Settings) if each.name not in _NO_VARIABLES]
+_WITHOUT_ADDON = {"slipway_backups", "slipway_tree"} - {name for feature in FEATURES for name in feature.variables}
+"""The core asks whether these are set. Without its add-on, each stays empty, and an inventory must not set it."""
+_VARIABLES = [each.name for each in fields(Settings) if each.name not in (*_NO_VARIABLES, *_WITHOUT_ADDON)]
 DEFAULTS = {name: getattr(Settings(), name) for name in _VARIABLES} | _OF_FEATURES
 """The default of every setting, by variable."""
 _FORMS = {int: "a whole number", tuple: "a list", dict: "a mapping of names to values"}

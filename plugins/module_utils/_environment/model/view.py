@@ -8,7 +8,6 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented, table
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, checks, closing, conditions, guests, state_backend
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
@@ -16,11 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import OWNED
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import refusals
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 
 
 def view(
@@ -32,8 +28,10 @@ def view(
 ) -> dict[str, Any]:
     """Return plain data for templates. Values from a role's result are empty until the role has run."""
     settings = environment.settings
+    of_features = {key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()}
+    backup_key = command_line.backup_key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")
     return {
-        **{key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()},
+        **of_features,
         "guests": guests.view(environment),
         **_names(environment),
         "providers": settings.providers,
@@ -49,8 +47,7 @@ def view(
         **_services(environment),
         **_observability(environment),
         "telemetry": environment.results.of("observability").get("otlp", {}),
-        "backups": _backups(environment, command_line.backup_key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
-        "unsaved": refusals.unsaved(environment),
+        "backups": _backups(of_features.get("backups", {}), backup_key),
         "standby_region": settings.standby_region,
         "conditions": conditions.view(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
@@ -161,27 +158,9 @@ def _resources(environment: Environment) -> dict[str, Any]:
     }
 
 
-def _backups(environment: Environment, key: str) -> dict[str, Any]:
-    """Return the option ``backups`` of modules; empty if backups are off."""
-    settings = environment.settings
-    if not settings.slipway_backups:
-        return {}
-    access = {"region": settings.aws_region, "profile": settings.aws_profile, "account": settings.aws_account_id}
-    return {
-        "settings": settings.slipway_backups,
-        "environment": environment.name,
-        "project_dir": settings.slipway_project_dir,
-        "state_dir": settings.slipway_state_dir,
-        "state_namespace": settings.slipway_state_namespace,
-        "kubeconfig": environment.kubeconfig,
-        "embedded": settings.embedded_name if settings.cluster_provider == "kind" else "",
-        "eks": settings.eks_name if settings.cluster_provider == "eks" else "",
-        "aws": {**access, **existing.iam(environment)},
-        "secrets": secrets.view(environment),
-        "key": key,
-        "image": environment.results.of("backup").get("image", ""),
-        "velero_namespace": velero.namespace(settings),
-    }
+def _backups(option: Mapping[str, Any], key: str) -> dict[str, Any]:
+    """The roles of the core take this option, so it also exists without the add-on: empty, as if backups were off."""
+    return {**option, "key": key} if option else {}
 
 
 def _observability(environment: Environment) -> dict[str, Any]:

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.identity import Meant
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite, Source
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import existing
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import source as sources
@@ -31,13 +32,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks im
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam import principals
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import options as route53
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import zones
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import settings as backups
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import keys
 
 # The accounts of the shipped inventories. AWS uses them in its documentation, but they may belong to somebody.
 _PUBLIC = b"-----BEGIN PUBLIC KEY-----"
 _EXAMPLE_ACCOUNTS = {"111122223333", "444455556666"}
-_EXAMPLE_OF_BACKUPS = "777788889999"
 _EXAMPLE_DOMAIN = "example.com"
 
 
@@ -262,29 +260,6 @@ def _contradiction(host: str, upstream: sources.Upstream | None) -> str:
     )
 
 
-def _backups(given: Prerequisite, account: Account) -> Iterator[Problem]:
-    settings = backups.read(given.value, account.meant.environment, Path(given.file or ""))
-    if isinstance(settings.store, backups.Bucket):
-        if settings.store.account == _EXAMPLE_OF_BACKUPS:
-            advice = "write the account that keeps the backups, and your profile for it in store.profile"
-            advice += "; with a single account, remove both"
-            yield Problem.about(
-                f"{backups.NAME}.store.account",
-                f"is the example account {_EXAMPLE_OF_BACKUPS}",
-                advice,
-            )
-        if not settings.recipients:
-            yield Problem(backups.NAME, keys.NOBODY)
-    if settings.registry and settings.registry.host.startswith(f"{_EXAMPLE_OF_BACKUPS}."):
-        cause = f"is in the example account {_EXAMPLE_OF_BACKUPS}"
-        yield Problem.about(f"{backups.NAME}.registry.host", cause, "write the account that keeps the backups")
-    for file in settings.recipients:
-        try:
-            keys.recipients([file])
-        except InvalidInput as error:
-            yield Problem(backups.NAME, error.message)
-
-
 def _signer(signer: Prerequisite, account: Account) -> Iterator[Problem]:
     """A key in a file is only opened, since its password takes time."""
     in_kms, in_vault = _text(signer.value, "kms_key"), _text(signer.value, "transit_key")
@@ -335,6 +310,13 @@ def _of_company(check: Callable[[Aws, Any], Iterator[Problem]]) -> Check:
     return problems
 
 
+def _of_feature(check: Callable[[Any, str, Path], Iterable[Problem]]) -> Check:
+    def problems(prerequisite: Prerequisite, account: Account) -> Iterator[Problem]:
+        yield from check(prerequisite.value, account.meant.environment, Path(prerequisite.file or ""))
+
+    return problems
+
+
 def _items(value: Any) -> list[Any]:
     return value if isinstance(value, list) else []
 
@@ -361,8 +343,8 @@ _CHECKS: Mapping[str, Check] = {
     "slipway_domain": _domain,
     "registry_pull_accounts": _pulling,
     "promotion_from": _source,
-    "slipway_backups": _backups,
     "promotion_builder": _signer,
     "promotion_signer": _signer,
     "promotion_policy": _policy,
+    **{variable: _of_feature(check) for feature in FEATURES for variable, check in feature.prerequisites.items()},
 }

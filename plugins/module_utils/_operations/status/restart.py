@@ -14,13 +14,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import buil
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman as _podman
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import backup_mount
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Folder, Given
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import folder
 
 
-def look(site: Mapping[str, Any], host: str, started: Started) -> str:
-    """Return the advice; empty if a restart explains nothing, or this user can't see the nodes. ``host``: the environment that runs a guest's cluster."""
+def look(site: Mapping[str, Any], host: str, backup_folder: str, started: Started) -> str:
+    """Return the advice; empty if a restart explains nothing, or this user can't see the nodes.
+
+    ``host``: the environment that runs a guest's cluster. ``backup_folder``: the backup storage, if it is a folder.
+    """
     cluster, podman = site["results"].get("kind_result", {}), shutil.which("podman")
     if not cluster.get("nodes") or podman is None or os.geteuid() != 0:
         return ""
@@ -28,9 +30,9 @@ def look(site: Mapping[str, Any], host: str, started: Started) -> str:
         engine = Engine(podman, _podman.environment(build_cache.cache_dir()))
         running = engine.processes(cluster["name"])
         stopped = sorted(engine.nodes(cluster["name"]).keys() - running.keys())
-        store = Given.of(site["backups"]).settings.store if site["backups"] and not stopped else None
         used = site["results"].get("backup_result", {}).get("location")  # it may be in another checkout
-        unmounted = folder.unmounted(running, Path(used or store.path)) if isinstance(store, Folder) else []
+        needs_mount = backup_folder and not stopped
+        unmounted = backup_mount.unmounted(running, Path(used or backup_folder)) if needs_mount else []
     except (SlipwayError, OSError) as error:
         return f"whether the nodes of the cluster run is unknown: {error}"
     return advice(stopped, unmounted, host, started)

@@ -73,16 +73,25 @@ def _status(params: Mapping[str, Any], progress: Progress, run: Run, started: St
     versions, pulled = _versions(ask, params)
     if params.get("limited"):
         return _limited(ask, params, versions, pulled)
-    door = site["commands"].get("door", "")
-    backups = ask("the backups", "backup_status", {"site": site}, lambda line: progress(with_verbs(line, door)))
+    backups = _backups(ask, site)
     if params["home"]:
         ask("the Lease", "lease", {"home": params["home"], "required": False})
     unused = {} if params["asleep"] else _unused(ask, params, started.command("delete"))
     unknown = str(unused.get("msg", ""))
     found = faults(versions, pulled.get("findings", ()), backups["findings"])
     # Asking podman takes time, so a healthy environment is spared it.
-    advice = restart.look(site, (params["home"] or {}).get("host") or "", started) if unknown or any(found.values()) else ""
+    host = (params["home"] or {}).get("host") or ""
+    advice = restart.look(site, host, backups.get("folder", ""), started) if unknown or any(found.values()) else ""
     return Result(dict(versions), found, unknown, ask.warnings, backups.get("checks", []), unused.get("unused", []), advice)
+
+
+def _backups(ask: _Asker, site: Mapping[str, Any]) -> Answer:
+    """Return the result of ``backup_status``. That step belongs to an add-on, so only a user of it asks."""
+    if not site["backups"]:
+        ask.progress("This environment has no backups; slipway_backups in its inventory turns them on")
+        return {"findings": []}
+    door = site["commands"].get("door", "")
+    return ask("the backups", "backup_status", {"site": site}, lambda line: ask.progress(with_verbs(line, door)))
 
 
 def _limited(ask: _Asker, params: Mapping[str, Any], versions: Answer, pulled: Answer) -> Result:

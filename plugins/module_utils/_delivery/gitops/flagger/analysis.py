@@ -18,7 +18,8 @@ from urllib.parse import quote, urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import promql, queries
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER, FlaggerSettings
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.declaration import TESTER
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Query, Request, Strategy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.rollout import REQUESTS

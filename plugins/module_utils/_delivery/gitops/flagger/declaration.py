@@ -7,9 +7,10 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import catalog
 
+TESTER = "flagger-loadtester"
+"""Name of the release of Flagger's load tester, and of its Service."""
 _FLAGGER = "flagger"
 
 

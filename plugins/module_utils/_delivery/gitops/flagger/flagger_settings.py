@@ -8,9 +8,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-TESTER = "flagger-loadtester"
-"""Name of the release of Flagger's load tester, and of its Service."""
-
 
 @dataclass(frozen=True)
 class FlaggerSettings:

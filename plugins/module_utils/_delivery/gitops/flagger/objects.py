@@ -19,9 +19,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labe
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PRIMARY, id_of, process_of, service_in, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY, MARK
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.dangers import ROLLOUT, SMOKE, LostGuard
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.declaration import ROLLOUT, SMOKE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.analysis import LOGIN, Analysis
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER, FlaggerSettings
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.declaration import TESTER
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.lost_guards import LostGuard
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT, name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
 

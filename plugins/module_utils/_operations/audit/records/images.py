@@ -21,9 +21,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import attestations, findings, signatures
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Facts, short
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import saved_json
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.report import saved_json
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded, passed_over, proven, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import KEYS, Records, Service
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload

@@ -4,8 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from functools import wraps
+from collections.abc import Iterator
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
@@ -20,17 +19,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge, task
 
 _DRILL = "run `playbooks/drill.yml`"
-
-
-def _with_backups(facts: Callable[[Records, Settings], Iterator[Fact]]) -> Callable[[Records], Iterator[Fact]]:
-    @wraps(facts)
-    def of(records: Records) -> Iterator[Fact]:
-        if records.site["backups"]:
-            yield from facts(records, Given.of(records.site["backups"]).settings)
-        else:
-            yield unknown(records, "Slipway saves nothing of it", f"set {NAME} in its inventory (docs/operate/backups.md)")
-
-    return of
 
 
 def _drill(records: Records, settings: Settings) -> tuple[Fact, dict[str, str]]:
@@ -49,7 +37,6 @@ def _drill(records: Records, settings: Settings) -> tuple[Fact, dict[str, str]]:
     return passed, missed | ({} if "rto" in goals else {"RTO": "not measured"})
 
 
-@_with_backups
 def backups(records: Records, settings: Settings) -> Iterator[Fact]:
     """A backup that exists is configured. It is proven once a drill has restored it."""
     drill, _ = _drill(records, settings)
@@ -84,7 +71,6 @@ def _unsaved(records: Records) -> Iterator[Fact]:
             yield unknown(one, "keeps data that is no part of Slipway's backups", fix)
 
 
-@_with_backups
 def plan(records: Records, settings: Settings) -> Iterator[Fact]:
     """The plan is rebuild.yml. It needs a store and a key that outlive the cluster and this machine. A drill rehearses only its part with the data."""
     if isinstance(settings.store, Folder):
@@ -98,7 +84,6 @@ def plan(records: Records, settings: Settings) -> Iterator[Fact]:
     yield drill if drill.fix else configured(records, text, coverage, drill.at)
 
 
-@_with_backups
 def goals(records: Records, settings: Settings) -> Iterator[Fact]:
     drill, missed = _drill(records, settings)
     yield from (
@@ -107,3 +92,9 @@ def goals(records: Records, settings: Settings) -> Iterator[Fact]:
     wanted = f"the goals are RPO {exact(settings.objectives.rpo)} and RTO {exact(settings.objectives.rto)}"
     if drill.fix or not missed:
         yield drill if drill.fix else proven(records, f"{wanted}; {drill.text}", drill.coverage, drill.at)
+
+
+def facts(records: Records, topic: str) -> Iterator[Fact]:
+    """Judge an environment that has backups."""
+    of_topic = {"backups": backups, "plan": plan, "goals": goals}[topic]
+    return of_topic(records, Given.of(records.site["backups"]).settings)

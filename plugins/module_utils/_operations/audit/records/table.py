@@ -5,18 +5,30 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import delivery, images, observed, recovery, services
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import judge
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, unknown
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import delivery, images, observed, services
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records, judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
+
+
+def _recovery(topic: str, records: Records) -> Iterable[Fact]:
+    if not records.site["backups"]:
+        fix = "set slipway_backups in its inventory (docs/operate/backups.md)"
+        return [unknown(records, "Slipway saves nothing of it", fix)]
+    # Only this file needs the add-on backup, so an audit also works without that.
+    from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import recovery
+
+    return recovery.facts(records, topic)
+
 
 JUDGES: Mapping[str, Callable[[AuditContext], Iterable[Fact]]] = {
     "network-policies": judge(services.network),
     "images-scanned": judge(images.scanned),
     "images-signed": judge(images.signed, of_all=True),
     "health-checks": judge(services.readiness),
-    "backups": judge(recovery.backups),
+    "backups": judge(partial(_recovery, "backups")),
     "logs": judge(observed.logs),
     "metrics": judge(observed.metrics),
     "dashboards": judge(observed.dashboards),
@@ -27,8 +39,8 @@ JUDGES: Mapping[str, Callable[[AuditContext], Iterable[Fact]]] = {
     "approval": judge(delivery.approval, of_all=True),
     "as-code": judge(delivery.as_code),
     "environments": judge(delivery.environments, of_all=True),
-    "recovery-plan": judge(recovery.plan),
-    "recovery-goals": judge(recovery.goals),
+    "recovery-plan": judge(partial(_recovery, "plan")),
+    "recovery-goals": judge(partial(_recovery, "goals")),
     "build-pipeline": judge(images.built, of_all=True),
     "deploy-pipeline": judge(delivery.deployed, of_all=True),
     "registry": judge(images.registry, of_all=True),

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIGRATION, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.dangers import UNMASKED_WAL
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.declaration import UNMASKED_WAL
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
 
 _ALIKE = {"rds": "postgres"}

@@ -17,8 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import record
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import folder
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import aftermath
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import aftermath, gitops_repository
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.migrating import refuse_unknown
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -116,7 +115,7 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
 
 def _earlier(context: BackupContext, params: Mapping[str, Any]) -> tuple[list[history.Revision], Known | None]:
     """Return the earlier releases and their migrations. With GitOps, the files stand for the release that serves."""
-    manifests = folder.services_in(Path(params["tree"])) if params.get("tree") else []
+    manifests = gitops_repository.services_in(Path(params["tree"])) if params.get("tree") else []
     if manifests:
         return [history.Revision(0, history.DEPLOYED, "", tuple(manifests))], None
     revisions = _revisions(context) if context.kubeconfig.is_file() else []

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access as AwsAccess
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.profiles import known_profile
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, refusals
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import registry as oci
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Registries
@@ -34,7 +35,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.owners
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.object_storage import known_profile
 
 _READ = ("BatchCheckLayerAvailability", "BatchGetImage", "GetDownloadUrlForLayer", "ListImages")
 _ADD = ("CompleteLayerUpload", "InitiateLayerUpload", "PutImage", "UploadLayerPart")

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.dangers import UNKNOWN_REGION
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.declaration import UNKNOWN_REGION
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Given, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, rebuild
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess

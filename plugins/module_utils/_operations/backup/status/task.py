@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Kind, Part, by_kind, declared
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given, Objectives
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Folder, Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge
 
 _BACKUP, DRILL = "last backup", "last drill"
@@ -31,10 +31,14 @@ SECONDS = 60
 
 @dataclass(frozen=True)
 class Result:
-    """``checks``: ``{subject, check, verdict, reason}`` of each part and of the drill."""
+    """``checks``: ``{subject, check, verdict, reason}`` of each part and of the drill.
+
+    ``folder``: the backup storage, if it is a folder of this machine.
+    """
 
     checks: list[dict[str, str]]
     findings: list[dict[str, Any]]
+    folder: str = ""
     changed: bool = False
 
 
@@ -43,7 +47,8 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
     if not option["backups"]:
         progress(f"This environment has no backups; {NAME} in its inventory turns them on")
         return Result([], [])
-    objectives, environment = Given.of(option["backups"]).settings.objectives, option["state"]["environment"]
+    settings = Given.of(option["backups"]).settings
+    objectives, environment = settings.objectives, option["state"]["environment"]
     began = None
     try:
         context = context_of(option, progress)
@@ -56,7 +61,8 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
     found.append(_finding(environment, DRILL, _drill(option["state"], objectives, began)))
     for line in _lines(found):
         progress(line)
-    return Result([{"subject": one.subject, "check": one.check, "verdict": str(one.verdict), "reason": one.reason} for one in found], attention(found))
+    checks = [{key: str(getattr(one, key)) for key in ("subject", "check", "verdict", "reason")} for one in found]
+    return Result(checks, attention(found), settings.store.location if isinstance(settings.store, Folder) else "")
 
 
 def _began(context: BackupContext) -> datetime:

@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import errors, tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.profiles import known_profile
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.object_storage import InBucket, NoBucket
@@ -45,7 +46,7 @@ def wanted(given: Given, place: object_storage.ObjectStorage) -> dict[str, Any]:
         return {}
     bucket, own = place.bucket, given.aws.get("account", "")
     foreign = bucket.account not in ("", own)
-    if foreign and not object_storage.known_profile(bucket.profile):
+    if foreign and not known_profile(bucket.profile):
         try:
             place.names("")
         except NoBucket:

@@ -11,24 +11,23 @@ from __future__ import annotations
 import os
 import stat
 import sys
-from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.backup_mount import IN_NODE, identity
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
 
 GROUP = 7362
 """The group of all files of repositories, so that pods with different users share them."""
-_IN_NODE = "/run/slipway-backups"  # in memory, so a restarted node does not even have the empty mount point, and no pod starts with it
 _ATTACH = Path(__file__).with_name("attach.py")
 
 
 def in_node(store_id: str) -> str:
-    return f"{_IN_NODE}/{store_id}"
+    return f"{IN_NODE}/{store_id}"
 
 
 def share(place: object_storage.InFolder, path: str, again: bool = False) -> None:
@@ -53,25 +52,11 @@ def mount(cluster: str, source: Path, store_id: str, check_mode: bool) -> list[s
     """Attach the folder in each running node that lacks it. Return the names of these nodes."""
     if os.geteuid() != 0:
         raise Denied(f"only root can give the nodes of the embedded cluster the backup storage {source}: run this with sudo")
-    target, wanted = in_node(store_id), _identity(source)
+    target, wanted = in_node(store_id), identity(source)
     processes = Engine(command.find("podman", "podman"), podman.environment(build_cache.cache_dir())).processes(cluster)
-    lacking = {node: pid for node, pid in sorted(processes.items()) if wanted is None or _identity(Path(f"/proc/{pid}/root{target}")) != wanted}
+    lacking = {node: pid for node, pid in sorted(processes.items()) if wanted is None or identity(Path(f"/proc/{pid}/root{target}")) != wanted}
     for node, pid in {} if check_mode else lacking.items():
         done = command.run([sys.executable, "-I", "-S", str(_ATTACH), str(source), str(pid), target], deadline=30, check=False)
         if done.status:
             raise CommandFailed(f"the backup storage {source} can't be mounted in the node {node}: {done.stderr}. It needs Linux 5.2; or use a bucket")
     return list(lacking)
-
-
-def unmounted(processes: Mapping[str, int], source: Path) -> list[str]:
-    """Return the nodes that have not mounted the folder, under whichever id. ``processes``: the first process of each node."""
-    wanted = _identity(source)
-    return [node for node, pid in sorted(processes.items()) if wanted and wanted not in map(_identity, Path(f"/proc/{pid}/root{_IN_NODE}").glob("*"))]
-
-
-def _identity(path: Path) -> tuple[int, int] | None:
-    try:
-        seen = path.stat()
-    except OSError:
-        return None
-    return seen.st_dev, seen.st_ino

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, MIB, read_file, size_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import errors
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.profiles import known_profile
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Folder, Given
 
@@ -55,11 +56,6 @@ def of(given: Given, progress: Progress) -> ObjectStorage:
 
 def full(location: str, detail: str) -> Conflict:
     return Conflict(f"the backup storage {location} is full ({detail}): make room there, or name a larger one in {NAME}.store", location=location)
-
-
-def known_profile(profile: str) -> str:
-    """Return the profile for the backups' account if this machine has it. A pipeline has not, and uses its own identity."""
-    return profile if profile and profile in _boto("botocore.session").Session().available_profiles else ""
 
 
 @dataclass(frozen=True)

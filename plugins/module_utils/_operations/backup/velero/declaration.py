@@ -44,6 +44,10 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
     return {"wanted": _given(environment.settings) is not None, "namespaces": sorted(namespaces)}
 
 
+def has_velero(environment: EnvironmentLike) -> bool:
+    return _given(environment.settings) is not None or bool(environment.results.of("backup").get("velero"))
+
+
 def namespace(settings: SettingsLike) -> str:
     """Return the namespace of Velero's chart."""
     chosen = (str(item["namespace"]) for item in settings.chart_items if item.get("name") == "velero" and item.get("namespace"))
@@ -89,4 +93,4 @@ def _is_teams_velero(item: Mapping[str, Any]) -> bool:
     return bool(item.get("name") == "velero" and item.get("chart") and isinstance(own, Mapping) and own.get("backupStorageLocation"))
 
 
-FEATURE = Feature(conflicts=conflicts, view={"velero": view}, charts=values)
+FEATURE = Feature(conflicts=conflicts, view={"velero": view}, conditions={"has_velero": has_velero}, charts=values)

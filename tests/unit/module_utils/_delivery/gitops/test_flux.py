@@ -155,7 +155,8 @@ def test_only_charts_of_the_team_from_a_repository_are_pulled() -> None:
     assert not any(pulled(charts=False).values())
     assert pulled(install=False) == dict.fromkeys(("mail", "cache", "own"), False)
     assert pulled(install=False, charts="yes")["mail"]
-    assert gitops.notes(environment(), list(given)) == ["runs install the chart cache, not Flux, because it is not named by repository and version"]
+    _to_push, *staying = gitops.notes(environment(*given))
+    assert staying == ["runs install the chart cache, not Flux, because it is not named by repository and version"]
     assert list(gitops.conflicts(environment(*given))) == []
 
 

@@ -5,8 +5,9 @@
 import random
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import controls, coverage, model, report, running, source_lines
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Finding, Image
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Image
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import survey
 
 A, B = "sha256:" + "a" * 64, "sha256:" + "b" * 64

@@ -16,11 +16,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State, document
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Shipment as Words
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.trial_on_copy import DENIES
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import VULNERABLE, Finding, Image
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import VULNERABLE, Image
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import glance, obstacles
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout, Commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs

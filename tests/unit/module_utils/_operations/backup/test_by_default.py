@@ -13,7 +13,7 @@ from ansible.template import Templar
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import refusals
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import task as files_task
 from support.runs import PlaybookRun
 from support.steps import brought_in
@@ -30,7 +30,7 @@ def score(kind: str, class_: str | None = None) -> dict[str, Any]:
 def refusal(cluster: str, given: object, found: dict[str, Any]) -> str:
     settings = Settings.read({"cluster_provider": cluster, "slipway_namespace": "shop", "slipway_backups": given}.get)
     assert not settings.mistyped
-    return refusals.unsaved(Environment(settings, Results({}), found))
+    return declaration.unsaved(Environment(settings, Results({}), found))
 
 
 @pytest.mark.parametrize(("given", "saves"), [(None, True), ("", True), (True, True), (False, False), ("false", False)])
@@ -71,7 +71,7 @@ def test_the_images_outlive_the_account_if_the_data_does(keeper: str, host: str,
     backups = {"store": {"bucket": "shop", "account": keeper}, "registry": {"host": f"{host}.dkr.ecr.eu-west-1.amazonaws.com"}}
     given = {"slipway_environment": "prod", "aws_account_id": "1" * 12, "slipway_backups": backups}
     environment = Environment(Settings.read((given | {"slipway_waivers": {"images_in_own_account": waived}}).get), Results({}))
-    assert bool(refusals.unsaved(environment)) == refused
+    assert bool(declaration.unsaved(environment)) == refused
 
 
 def test_named_credentials_reach_the_services_only_with_a_waiver() -> None:

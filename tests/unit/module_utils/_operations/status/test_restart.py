@@ -6,7 +6,7 @@ import os
 from itertools import product
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import folder
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import backup_mount
 from ansible_collections.slipway.platform.plugins.module_utils._operations.status.restart import advice
 from support.tree import CHECKOUT
 
@@ -28,12 +28,12 @@ def test_the_inventory_of_the_host_is_found_beside_that_of_the_guest(tmp_path):
 
 
 def test_the_store_of_a_neighbour_does_not_count(tmp_path, monkeypatch):
-    monkeypatch.setattr(folder, "_IN_NODE", str(tmp_path / "node"))
+    monkeypatch.setattr(backup_mount, "IN_NODE", str(tmp_path / "node"))
     nodes, store = {"worker": os.getpid()}, tmp_path / "store"
-    assert folder.unmounted(nodes, store) == [], "no run can mount a store that is away"
+    assert backup_mount.unmounted(nodes, store) == [], "no run can mount a store that is away"
     store.mkdir()
-    assert folder.unmounted(nodes, store) == ["worker"]
+    assert backup_mount.unmounted(nodes, store) == ["worker"]
     (tmp_path / "node/other").mkdir(parents=True)
-    assert folder.unmounted(nodes, store) == ["worker"]
+    assert backup_mount.unmounted(nodes, store) == ["worker"]
     (tmp_path / "node/own").symlink_to(store)
-    assert folder.unmounted(nodes, store) == []
+    assert backup_mount.unmounted(nodes, store) == []

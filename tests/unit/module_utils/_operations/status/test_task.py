@@ -59,13 +59,14 @@ def test_each_setting_selects_its_modules() -> None:
     for tree, home, asleep, backups in product((False, True), repeat=4):
         result, asked, _ = look(backups, tree=tree, home={"host": ""} if home else None, asleep=asleep)
         wanted = {"tree_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep}
+        wanted["backup_status"] = backups
         assert set(asked) == {name for name in ANSWERS if wanted.get(name, True)}
         here = asked["promotion_status"]["environments"][0]
         assert (here["pulls"], bool(here["committed"]), bool(here["rollouts"]), bool(result.faults["committed"])) == (tree, tree, not tree, tree)
 
 
 def test_warnings_repositories_and_hints_arrive() -> None:
-    result, asked, lines = look(destination="registry/prod", environments=[{"name": "stage"}])
+    result, asked, lines = look(True, destination="registry/prod", environments=[{"name": "stage"}])
     assert result.warnings == ["of the ledger", "of the rollout"]
     assert (asked["promotion_ledger"]["repositories"], asked["promotion_ledger"]["upstream_repositories"]) == (["registry/prod/shop"], [])
     assert [each["name"] for each in asked["promotion_status"]["environments"]] == ["prod", "stage"]

@@ -1,6 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask git how far the files of an environment have come. Nothing is fetched, and nothing is written."""
+"""Read an environment's folder in the GitOps repository: its manifests, and how far git has them.
+
+Nothing is fetched, and nothing is written. The add-on gitops writes these files.
+"""
 
 from __future__ import annotations
 
@@ -11,10 +14,14 @@ from datetime import datetime
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients import git
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
+ADMIN = "_admin"
+"""The folder in that of the environment that is applied with the controller's own rights."""
 _COMMIT = re.compile("[0-9a-f]{40,64}")
 
 
@@ -87,6 +94,15 @@ class Clone:
         settings = ["-c", "safe.directory=*", "-c", "core.fsmonitor=false", "--no-optional-locks"]
         done = command.run(["git", *settings, "-C", str(self.folder), *arguments], deadline=60, check=False)
         return None if done.status else done.stdout
+
+
+def services_in(folder: Path) -> list[Object]:
+    """Return the manifests of the services in an environment's folder; none if a file is damaged."""
+    paths = [path for path in sorted(folder.glob("[!_]*/*.yaml")) if path.name != "kustomization.yaml"]
+    try:
+        return [each for path in paths for each in objects.load(read_file(path, MANIFESTS), str(path))]
+    except InvalidInput:  # the run writes it again
+        return []
 
 
 def _parts(paths: str | None) -> set[str]:

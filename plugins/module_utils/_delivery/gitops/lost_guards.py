@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dangers of GitOps that a team may accept, and the guards of a release that files can't carry."""
+"""Name the guards of a release that files can't carry."""
 
 from __future__ import annotations
 
@@ -9,29 +9,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger, Waivers
-
-PLAIN_TEXT = Danger(
-    "plain_text_in_git",
-    "settings, as the refusal names them",
-    "A value that ansible-vault encrypts, or that is named like a credential, is written to the GitOps repository.",
-)
-ROLLOUT = Danger(
-    "gitops_without_rollout",
-    "services",
-    "With GitOps, users get a new version without all the checks of its canary or blue/green rollout.",
-)
-SMOKE = Danger("gitops_without_smoke", "services", "With GitOps, users get a new version without its smoke tests.")
-MIGRATION_PLAN = Danger(
-    "gitops_without_migration_plan",
-    "services",
-    "With GitOps, a migration runs although nothing has checked its SQL.",
-)
-ORDER = Danger(
-    "gitops_without_order",
-    "services",
-    "The files name no controller, so new pods may start before their migration has ended.",
-)
-ALL = (PLAIN_TEXT, ROLLOUT, SMOKE, MIGRATION_PLAN, ORDER)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.declaration import MIGRATION_PLAN, ORDER, ROLLOUT, SMOKE
 
 _FLAGGER = "add `rollouts: flagger` to slipway_tree, or remove that setting"
 _WITHOUT = {
