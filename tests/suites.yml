@@ -128,7 +128,7 @@ suites:
       - tests/unit/module_utils/_delivery/admission
       - tests/unit/module_utils/_delivery/gates
       - tests/unit/module_utils/_delivery/promotion
-      - tests/unit/module_utils/_delivery/scan
+      - tests/unit/module_utils/_addons/scan
       - tests/unit/module_utils/_delivery/ship
       - tests/unit/module_utils/_images/builder
       - tests/unit/module_utils/_images/copy
@@ -149,7 +149,7 @@ suites:
       - tests/unit/module_utils/_data/secrets/vault
       - tests/unit/module_utils/_data/servers
       - tests/unit/module_utils/_delivery/answers
-      - tests/unit/module_utils/_delivery/gitops
+      - tests/unit/module_utils/_addons/gitops
       - tests/unit/module_utils/_delivery/manifests
       - tests/unit/module_utils/_delivery/release
       - tests/unit/module_utils/_delivery/trial
@@ -158,7 +158,7 @@ suites:
       - tests/unit/module_utils/_infra/external_dns
       - tests/unit/module_utils/_infra/gateway
       - tests/unit/module_utils/_infra/helm
-      - tests/unit/module_utils/_operations/sleep
+      - tests/unit/module_utils/_addons/sleep
       - tests/unit/module_utils/_operations/verify
       - tests/unit/module_utils/_ui/cli
       - tests/unit/roles/test_contents.py
@@ -191,7 +191,7 @@ suites:
       - tests/unit/toolbox
     cost: 215 # measured
   unit-backup:
-    slow: [tests/unit/module_utils/_operations/backup]
+    slow: [tests/unit/module_utils/_addons/backup]
     cost: 755 # measured
   unit-playbooks:
     slow: [tests/unit/test_*.py]
@@ -202,11 +202,11 @@ suites:
     reads: [docs/operate/access.md, slipway]
     cost: 400
   unit-audit:
-    slow: [tests/unit/module_utils/_operations/audit]
+    slow: [tests/unit/module_utils/_addons/audit]
     cost: 106 # measured
   unit-observability:
     slow:
-      - tests/unit/module_utils/_operations/costs
+      - tests/unit/module_utils/_addons/costs
       - tests/unit/module_utils/_clients/monitoring
       - tests/unit/module_utils/_operations/observability
       - tests/unit/roles/test_kubestate.py

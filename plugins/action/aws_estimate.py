@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.estimate import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.aws_estimate)

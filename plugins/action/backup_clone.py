@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: copy the data of another environment beside the live data."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_clone)

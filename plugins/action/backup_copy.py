@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: swap, list or delete copies beside the live data."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_copy)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: restore all backups into a closed namespace, and compare them with their source."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_drill)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: ensure a CronJob for each part that restic saves."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_jobs)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: carry out a step of a failover, or refuse a run in the region that it has left."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_region)

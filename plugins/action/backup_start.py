@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: keep an environment from starting empty in silence."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_start)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: show the age of the last backups and of the last drill."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.status import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_status)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: create the backup storage for an environment's backups, and wrap its password for named people."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_store)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: ensure a location and schedules for Velero."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.velero import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.backup_velero)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: stop the services, scheduled jobs and databases of an environment, and start them again."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.environment_sleep)

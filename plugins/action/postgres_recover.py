@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: restore the whole PostgreSQL server onto its empty volume."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.postgres_recover)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Code: plugins/module_utils/_operations/audit/task.py
+# Code: plugins/module_utils/_addons/audit/task.py
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Code: plugins/module_utils/_operations/costs/estimate/task.py
+# Code: plugins/module_utils/_addons/costs/estimate/task.py
 
 from __future__ import annotations
 

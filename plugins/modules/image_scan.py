@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Code: plugins/module_utils/_delivery/scan/task.py
+# Code: plugins/module_utils/_addons/scan/task.py
 
 from __future__ import annotations
 

@@ -1,20 +1,20 @@
 ---
 # Ways in which backups have failed: in our trials of the programs, and for others (`seen`). Each names its defence, and the tests that cause it.
-# A test is `file::function`; `files` has the path of each file. tests/unit/module_utils/_operations/backup/drill/test_situations.py checks the list.
+# A test is `file::function`; `files` has the path of each file. tests/unit/module_utils/_addons/backup/drill/test_situations.py checks the list.
 files:
-  restic: tests/unit/module_utils/_operations/backup/files/test_files_traps.py
+  restic: tests/unit/module_utils/_addons/backup/files/test_files_traps.py
   volumes: tests/backups/test_volumes.py
   drill: tests/backups/test_drill.py
   alerts: tests/unit/module_utils/_operations/observability/test_firing.py
   gate: tests/unit/module_utils/_delivery/promotion/test_drills.py
-  outcome: tests/unit/module_utils/_operations/backup/drill/test_outcome.py
-  postgres: tests/unit/module_utils/_operations/backup/test_pgbackrest.py
-  damage: tests/unit/module_utils/_operations/backup/test_damaged_postgres.py
-  store: tests/unit/module_utils/_operations/backup/store/test_folder_store.py
-  rebuild: tests/unit/module_utils/_operations/backup/state/test_rebuild.py
+  outcome: tests/unit/module_utils/_addons/backup/drill/test_outcome.py
+  postgres: tests/unit/module_utils/_addons/backup/test_pgbackrest.py
+  damage: tests/unit/module_utils/_addons/backup/test_damaged_postgres.py
+  store: tests/unit/module_utils/_addons/backup/store/test_folder_store.py
+  rebuild: tests/unit/module_utils/_addons/backup/state/test_rebuild.py
   rds: tests/unit/module_utils/_infra/aws/rds/test_rds_backups.py
-  dumps: tests/unit/module_utils/_operations/backup/rds/test_rds_sql.py
-  bucket: tests/unit/module_utils/_operations/backup/store/test_bucket_store.py
+  dumps: tests/unit/module_utils/_addons/backup/rds/test_rds_sql.py
+  bucket: tests/unit/module_utils/_addons/backup/store/test_bucket_store.py
 
 situations:
   # --- PostgreSQL and pgBackRest

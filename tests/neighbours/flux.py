@@ -11,10 +11,10 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import declaration as gitops
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import sync
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import KUSTOMIZATION
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import sync
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from neighbours.world import World
 from support.packages import packaged
 from support.repository import Repository

@@ -13,8 +13,8 @@ from datetime import UTC, datetime, timedelta
 
 import boto3
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.access import LABEL
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.local import InCluster
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import LABEL
 from neighbours.world import HERE
 from support import backup_store, pki
 from support.acme import free_ports

@@ -12,8 +12,8 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.page import of_audit
 from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import to_json
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.page import of_audit
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import page
 from support.audit import sample_audit
 from support.browser import SCHEMES, SIZES, Browser, browser

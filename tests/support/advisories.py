@@ -15,7 +15,7 @@ from pathlib import Path
 if __name__ == "__main__":
     sys.path.insert(0, str(Path(__file__).absolute().parents[2] / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import advisories, sample
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scan import advisories, sample
 
 Advisory = advisories.Advisory
 CONTROLS = sample.ADVISORIES

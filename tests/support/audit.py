@@ -10,14 +10,14 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, cast
 
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.audit import people, result, run
+from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.answer import Answer, Fact, State
+from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.items import BY_KEY
+from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.snapshot import AuditContext, Snapshot
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, split_api_version
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import people, result, run
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Answer, Fact, State
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.items import BY_KEY
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Snapshot
 from support.kube_api import KubeApi, Object, whole
 from support.tree import CHECKOUT
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import ensure, store
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import ensure, store
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from support import kube_api

@@ -8,12 +8,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, cast
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs import cluster, prices
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.bill import Namespaces
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.report import Measured, Result, report
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.use import Use
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import service_info
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import cluster, prices
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.bill import Namespaces
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.report import Measured, Result, report
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.use import Use
 from support.runs import AT
 from support.score import images, render, write
 

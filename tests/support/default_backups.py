@@ -7,7 +7,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import default_folder
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import default_folder
 
 
 def remove(project: Path) -> None:

@@ -19,11 +19,11 @@ FILE = CHECKOUT / "docs/output.schema.json"
 RESULTS = {
     "status": "_operations.status.task:Result",
     "waiting": "_delivery.promotion.waiting:Result",
-    "points": "_operations.backup.restore.task:Listed",
-    "costs": "_operations.costs.report:Result",
+    "points": "_addons.backup.restore.task:Listed",
+    "costs": "_addons.costs.report:Result",
     "certificates": "_infra.certificates.expiry.run:Result",
-    "scan": "_delivery.scan.task:Result",
-    "audit": "_operations.audit.result:Result",
+    "scan": "_addons.scan.task:Result",
+    "audit": "_addons.audit.result:Result",
     "promote": "_delivery.promotion.prepare:Prepared",
 }
 SIMPLE = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}

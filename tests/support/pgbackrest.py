@@ -17,13 +17,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import pods, recovery
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.catalog import Plan
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.server import VOLUME, Server
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs as Streams
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import pods, recovery
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.catalog import Plan
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.server import VOLUME, Server
 from moto.server import create_backend_app
 from support import postgres, waiting
 from support.roles import variable

@@ -10,9 +10,9 @@ import shutil
 from functools import cache
 
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import arrange, folder
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange, folder
 
 FIRST = (
     "AuthorizationPolicy|ConfigMap|ExternalSecret|Job|LimitRange|Namespace|NetworkPolicy|PeerAuthentication|"

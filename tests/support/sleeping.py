@@ -8,13 +8,13 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.steps import Sleeper
+from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.switches import Scope
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.steps import Sleeper
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.switches import Scope
 from support.kube_api import KubeApi, whole
 
 EVENING = datetime(2026, 12, 1, 19, 7, tzinfo=UTC)

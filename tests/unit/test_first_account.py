@@ -9,7 +9,7 @@ from datetime import date, timedelta
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate.prices import STANDARD_SUPPORT
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.estimate.prices import STANDARD_SUPPORT
 from support import aws as simulated
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT, load_yaml

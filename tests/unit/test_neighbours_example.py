@@ -8,6 +8,7 @@ import json
 import re
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.velero import declaration as velero
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
@@ -16,7 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway im
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.catalog import CHARTS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 from support.inventories import of_folder
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT, load_yaml

@@ -8,17 +8,17 @@ import json
 import random
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import sandbox
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import claims
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import manifests as jobs
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.flagger.flagger_settings import FlaggerSettings
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.flagger.objects import carry
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.manifests import manifests
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.model import Instance
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.task import describe
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import carry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import Share, compose
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import manifests as jobs
 from support.eks_policies import calls, under_flagger
 from support.environments import Environment
 from support.roles import variable

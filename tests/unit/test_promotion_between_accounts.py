@@ -12,14 +12,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Registry as SecondRegistry
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import images
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access, names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Registry as SecondRegistry
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import images
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import actions, kube_api

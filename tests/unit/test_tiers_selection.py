@@ -128,7 +128,7 @@ def found():
     ("changed", "first"),
     [
         ([f"{CORE}/_delivery/gates/soak.py"], ["unit-promotion"]),
-        ([f"{CORE}/_operations/backup/restore/save.py"], ["unit-backup", "backup"]),
+        ([f"{CORE}/_addons/backup/restore/save.py"], ["unit-backup", "backup"]),
         (["roles/ingress/defaults/main.yml"], ["ingress", "ingress_aws"]),
         (["roles/redis/tasks/main.yml", f"{CORE}/_delivery/gates/soak.py"], ["redis", "unit-promotion"]),
     ],
@@ -155,7 +155,7 @@ def test_changes_in_this_checkout(found):
     for module, expected in {
         "_clients/k8s/client": {"backups", "unit-backup"},
         "_data/postgres/dumps/programs": {"backups"},
-        "_operations/sleep/steps": {"playbooks"},
+        "_addons/sleep/steps": {"playbooks"},
     }.items():
         changed = [f"{CORE}/{module}.py"]
         assert names(found.selected(changed)) & (expected | of_the_cluster) == expected

@@ -159,7 +159,7 @@ def _like(name: str) -> Any:
 
 
 def _imported(name: str) -> Any:
-    """Return a constant or class of the core, such as ``_operations.backup.settings.VARIABLE``."""
+    """Return a constant or class of the core, such as ``_addons.backup.settings.VARIABLE``."""
     module, _, constant = name.rpartition(".")
     return getattr(importlib.import_module(f"{PACKAGE}.{module}"), constant)
 

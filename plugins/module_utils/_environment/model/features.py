@@ -4,16 +4,20 @@
 
 from __future__ import annotations
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import declaration as backups
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.velero import declaration as velero
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs import declaration as costs
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import declaration as gitops
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.flagger import declaration as flagger
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scan import declaration as scan
+from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep import declaration as sleep
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import declaration as postgres
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import declaration as admission
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import declaration as answers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import declaration as flagger
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import declaration as promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import declaration as scan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import declaration as services
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates import declaration as certificates
@@ -22,11 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway im
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import declaration as costs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import declaration as stack
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import declaration as sleep
 
 FEATURES = (
     login.FEATURE,

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.html.page import Headline, count, duration, render
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.summary import brief
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import words
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report import cost_words
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.board import Board
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.run import CHANGES, Outcome, Run, Task
 
@@ -61,7 +61,7 @@ def of_costs(costs: Mapping[str, Any], at: datetime, command: str) -> str:
         text = f"{'About' if costs['complete'] else 'At least'} ${costs['total']:,.0f} a month{', at assumed prices' if costs['assumed'] else ''}"
     told = Headline(text, *(("change", "unknown") if costs["gaps"] else ("plan", "plan")))
     share = {"share": lambda part: f"{100 * part:.1f}%"}
-    return _render("costs.html.j2", {}, share, costs=costs, environment=costs["environment"], headline=told, at=at, command=command, words=words)
+    return _render("costs.html.j2", {}, share, costs=costs, environment=costs["environment"], headline=told, at=at, command=command, words=cost_words)
 
 
 def headline(run: Run) -> Headline:

@@ -14,13 +14,13 @@ from urllib.parse import quote
 from xml.sax.saxutils import escape
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import plain_text
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._base.detector import Level
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Waivers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import plain_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file
 from support.audit import judged, listed, thing, workload
 

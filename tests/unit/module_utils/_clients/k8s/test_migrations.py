@@ -10,6 +10,10 @@ import random
 from unittest import mock
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import parts
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import services as drill
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import task as recover
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import save
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migration_work, migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -22,10 +26,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Migration, Strategy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import parts
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import services as drill
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import task as recover
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save
 from support import actions, score, stored
 from support.migrations import Data, job
 

@@ -9,10 +9,10 @@ import random
 from dataclasses import replace
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import harms
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.databases import contents_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import edits, postgres
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.changes import BREAKS, HARMLESS, LOSES, compare, retyped
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import harms
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.databases import contents_of
 from support import databases
 
 pytestmark = pytest.mark.slow

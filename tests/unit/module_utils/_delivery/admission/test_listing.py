@@ -269,11 +269,11 @@ STARTERS = {
     "_delivery/score": "in the release",
     "_delivery/rollout": "copies of the release's pods",
     **dict.fromkeys(("_ui/cli", "_delivery/trial"), "the release's image, and the helper postgres"),
-    "_operations/backup/files": "the helper backup",
-    "_operations/sleep": "admission.NOTHING",
+    "_addons/backup/files": "the helper backup",
+    "_addons/sleep": "admission.NOTHING",
     **dict.fromkeys(("_clients/k8s", "_delivery/release"), "copies of the release's pods, and dry runs"),
     "_operations/verify": "dry runs, the release's image, and a namespace of its own",
-    **dict.fromkeys(("_operations/backup/drill", "_operations/backup/postgres", "_operations/backup/velero/declaration.py"), "other namespaces"),
+    **dict.fromkeys(("_addons/backup/drill", "_addons/backup/postgres", "_addons/backup/velero/declaration.py"), "other namespaces"),
     **dict.fromkeys(("_infra/kind", "_data/servers"), "other namespaces"),
 }
 

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import running
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers

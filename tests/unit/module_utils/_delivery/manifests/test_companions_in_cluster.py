@@ -8,6 +8,11 @@ from datetime import UTC, datetime
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import services, twins
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.services import Services
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import arrange, flux
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.pullers import Puller
+from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep import switches
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply
@@ -15,13 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, JOB, STATEFUL_SET
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange, flux
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import running as verdicts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import services, twins
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.services import Services
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import switches
 from support import kube_api, pulling, score
 from support.own_manifests import claim, database, deployment, render, service, thing
 

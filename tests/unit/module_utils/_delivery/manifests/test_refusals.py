@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
 from support import score
 from support.own_manifests import IMAGE, check, database, deployment, put, refusal, render, service, thing
 

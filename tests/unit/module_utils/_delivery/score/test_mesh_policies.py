@@ -8,9 +8,9 @@ import random
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import arrange
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange
 from support import score
 
 OURS = {"ingress": "gateway", "observability": "metrics"}

@@ -10,9 +10,9 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.flagger import analysis
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import analysis
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import owners
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment

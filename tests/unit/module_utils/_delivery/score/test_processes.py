@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.estimate import options as estimate
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import pod_of
@@ -20,7 +21,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import Share, compose
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import processes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import Info, gather
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate import options as estimate
 from support.pod_security import violations
 from support.score import DIGEST, Rendered, only, render, write
 

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.arrange import arrange
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import arrange
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import Rendered
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import CALLS, TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import Info, gather

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scan.model import VULNERABLE, Image
 from ansible_collections.slipway.platform.plugins.module_utils._base import hints
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound
@@ -21,7 +22,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State, document
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Shipment as Words
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.trial_on_copy import DENIES
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import VULNERABLE, Image
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import glance, obstacles
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout, Commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.velero import declaration as velero
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import error_texts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 
 
 def environment(given: Any, **settings: Any) -> Environment:

@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.estimate.estimate import ALARMS
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate.estimate import ALARMS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import (
     boards,
     cloudwatch,

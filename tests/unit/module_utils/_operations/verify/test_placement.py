@@ -4,9 +4,9 @@
 
 from types import SimpleNamespace
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import manifests
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import manifests
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network
 
 OF_NODES = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": []}}

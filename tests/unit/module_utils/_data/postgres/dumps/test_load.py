@@ -12,15 +12,15 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone.databases import copy
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone.plan import Step
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.dump import dump
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.load import check
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Login
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.databases import copy
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.plan import Step
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
 from support.dumps import Shop
 
 CONTENT = "SELECT md5(string_agg(post::text, '' ORDER BY id)), ext.two(), (TABLE posts), lo_get(4711) FROM post;\n"

@@ -7,12 +7,12 @@ from __future__ import annotations
 import random
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.ensure import Request, ensure
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Policy, Server
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
 from support.k8s_fixtures import api, client, time  # noqa: F401
 
 

@@ -9,9 +9,9 @@ import re
 from dataclasses import replace
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import owner_of
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
 from support.dumps import Shop
 
 SLUG = """\

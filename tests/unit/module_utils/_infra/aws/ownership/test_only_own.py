@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.mute import Alarms
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import connection
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.store import open_store
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.mute import Alarms
 from support import aws as simulated
 from support.actions import run
 from support.twins import FOREIGN_TAGS, Company, Tags, adopt, foreign_tags

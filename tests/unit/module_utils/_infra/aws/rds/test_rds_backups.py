@@ -13,13 +13,13 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds.instances import Instances
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented, modules
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.ensure import ensure
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import request
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.instances import Instances
 from support.aws_core import TAGS, Account, account
 from support.eks import refused
 

@@ -1,0 +1,128 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prove the parts of a kind: measure their age in the store, restore them, and compare each copy with its source."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from functools import partial
+
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.outcome import Measured, Outcome, compared
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Copy, Kept, Kind, Part, Point, fingerprint_of
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+
+LABEL = "drill"
+
+
+@dataclass
+class Data:
+    """``copies``: those that were restored. ``made``: deletes all that was begun.
+
+    ``surveys``: the readings of older backups that are still to do.
+    """
+
+    outcome: Outcome
+    namespace: str
+    ticker: Ticker
+    made: ExitStack
+    copies: dict[Part, Copy] = field(default_factory=dict)
+    surveys: list[Callable[[], None]] = field(default_factory=list)
+
+    def prove(self, kind: Kind, parts: Sequence[Measured]) -> None:
+        present = self._age(kind, parts)
+        for number, (point, same) in enumerate(_sharing(self._mark(kind, present))):
+            self._restore(kind, point, [each for each, _ in same], f"{LABEL}{number or ''}")
+            for each, own in same:
+                if each.part in self.copies:
+                    self._finish(kind, each)
+                    self._examine(kind, each, own)
+            self.surveys.append(partial(self._survey, kind, [each for each, _ in same]))
+
+    def read_older_backups(self) -> None:
+        while self.surveys:
+            self.surveys.pop(0)()
+
+    def _age(self, kind: Kind, parts: Sequence[Measured]) -> list[Measured]:
+        """Measure the RPO, and return the parts that the store has. This comes before the mark, which makes a server archive its log at once."""
+        kept: Sequence[Kept] = ()
+        with self._step("Reading the backup storage for", "backup", parts):
+            kept = kind.kept([each.part for each in parts], flush=False)
+        now = self.outcome.clock.now()
+        for each, its in zip(parts, kept, strict=False):
+            if its.span or its.points:
+                each.logged = its.span is not None
+                each.rpo = max(0.0, (now - (its.span[1] if its.span else its.points[-1].at)).total_seconds())
+            else:
+                step = "run `backup.yml`, which saves it or shows why that fails"
+                self.outcome.mark(each.part.name, "backup", Verdict.BAD, [f"the backup storage has no backup of it: {step}"])
+        return [each for each in parts if each.rpo is not None]
+
+    def _mark(self, kind: Kind, parts: Sequence[Measured]) -> list[tuple[Measured, Point]]:
+        """Return a point of each part with the fingerprint of its source. No backup is made: the drill must test those that exist."""
+        name = f"{LABEL}-{self.outcome.clock.now():%Y%m%d-%H%M%S-%f}"
+        with self._step("Counting the source of", "source", parts):
+            return list(zip(parts, kind.save([each.part for each in parts], name, quick=True, prove=True), strict=True)) if parts else []
+        return []
+
+    def _restore(self, kind: Kind, point: Point, parts: Sequence[Measured], label: str) -> None:
+        for each in parts:
+            self.made.callback(self._discard, kind, each.part, label)
+        before = self.outcome.recovery
+        with self._step("Restoring", "restore", parts):
+            with self.outcome.recovering():
+                copies = kind.restore([each.part for each in parts], point, label, self.namespace)
+            for each, copy in zip(parts, copies, strict=True):
+                self.copies[each.part], each.rto = copy, self.outcome.recovery - before
+
+    def _finish(self, kind: Kind, each: Measured) -> None:
+        """After a failure, the other checks take the copy as it is: the whole server can still return."""
+        before, restoring, each.rto = self.outcome.recovery, each.rto or 0, None
+        with self._step("Dumping and loading" if each.logged else "", "restore", [each]):
+            with self.outcome.recovering():
+                self.copies[each.part] = kind.finish(each.part, self.copies[each.part])
+            each.rto = restoring + self.outcome.recovery - before
+
+    def _survey(self, kind: Kind, parts: Sequence[Measured]) -> None:
+        with self._step("Reading the older backups of", "older", parts):
+            for each, found in zip(parts, kind.survey([each.part for each in parts], self.namespace), strict=True):
+                self.outcome.note(each.part.name, "older", found.coverage, found.damage)
+                self.outcome.mark(each.part.name, "older", Verdict.NOT_YET, found.lost)
+
+    def _examine(self, kind: Kind, each: Measured, point: Point) -> None:
+        each.point, copy = point.name or stamp(point.at), self.copies[each.part]
+        with self._step("Comparing", "content", [each]):
+            if point.fingerprint is None:
+                raise NotFound(f"the restore point {each.point} has no fingerprint of its source to compare with: run `backup.yml`")
+            each.fingerprint = fingerprint_of(kind, each.part, copy)
+            problems = [*compared(point.fingerprint, each.fingerprint), *filter(None, [each.part.doubt(point.changed)])]
+            read = f"the {each.count:,} rows or files of the restore point {each.point}"
+            coverage = Coverage.of(read, without=[str(point.changed)] if point.changed.count else [])
+            self.outcome.note(each.part.name, "content", coverage, problems)
+        with self._step("Checking", "damage", [each]):
+            self.outcome.note(each.part.name, "damage", Coverage.of("the structure of the copy"), kind.check(each.part, copy))
+
+    def _discard(self, kind: Kind, part: Part, label: str) -> None:
+        with self.outcome.checking("cleanup", part.name):
+            kind.discard(part, self.copies.get(part) or Copy(label, self.namespace))
+
+    @contextmanager
+    def _step(self, doing: str, check: str, parts: Sequence[Measured]) -> Iterator[None]:
+        names = [each.part.name for each in parts]
+        with ExitStack() as stack:
+            stack.enter_context(self.outcome.checking(check, *names))
+            if names and doing:
+                stack.enter_context(self.ticker.during(f"{doing} {', '.join(names)}"))
+            yield
+
+
+def _sharing(marked: Sequence[tuple[Measured, Point]]) -> Iterator[tuple[Point, list[tuple[Measured, Point]]]]:
+    """Group the parts whose points are the same one, such as the databases of a server. A single restore serves them all."""
+    groups: dict[object, list[tuple[Measured, Point]]] = {}
+    for each, point in marked:
+        groups.setdefault((point.id, point.name, point.at), []).append((each, point))
+    return ((same[0][1], same) for same in groups.values())

@@ -1,0 +1,76 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send the data of a part to standard output, receive it from standard input, or mask it. A clone runs this in the pods at both ends."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import listing, mysql, redis, sqlite
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.points import DATA
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.steps import Task
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+
+_TAR = ("tar", "--format=pax", "--numeric-owner", "--xattrs", "--xattrs-include=user.*", "--file=-")
+_CHANGED = 1  # the exit status of tar if a file changed while it was read
+_COPIES = ".slipway-sqlite"  # in the stream, and in the new volume until they are in place
+
+
+def send(task: Task) -> None:
+    folder = task.volume if task.method == "files" else task.scratch(DATA)
+    if task.method == "mysql":
+        mysql.dump(task.server, folder / mysql.FILE)
+    elif task.method == "redis":
+        redis.copy(task.volume, folder)
+    before = task.scratch("before") / "files"
+    listing.write(before, listing.walk(folder))
+    # The folder itself is left out: on a new volume, it belongs to root.
+    _archive(folder, [each.name for each in folder.iterdir() if each.name != listing.LOST])
+    databases = sqlite.Copies(folder, task.scratch(_COPIES))
+    databases.take(listing.read(before))
+    if databases.missed:
+        raise CommandFailed(f"SQLite gave no sound copy of {min(databases.missed)!r}: try again, or stop its program")
+    if databases.copied:
+        _archive(databases.folder.parent, [_COPIES])
+
+
+def _archive(folder: Path, entries: list[str]) -> None:
+    names = b"".join(os.fsencode(f"./{name}\0") for name in entries)
+    if subprocess.run([*_TAR, "--create", "--sparse", "--null", "--files-from=-"], input=names, cwd=folder, check=False).returncode not in (0, _CHANGED):
+        raise CommandFailed("not all files could be read")
+
+
+def receive(task: Task) -> None:
+    folder = task.scratch(DATA) if task.method == "mysql" else task.volume
+    _run([*_TAR, "--extract", "--same-permissions", "--ignore-zeros"], folder, "not all files could be written")
+    if (folder / _COPIES).is_dir():
+        sqlite.place(folder / _COPIES, folder)
+        shutil.rmtree(folder / _COPIES)
+    if task.method == "mysql":
+        mysql.load(task.server, folder / mysql.FILE)
+
+
+def mask(task: Task) -> None:
+    if task.method == "mysql":
+        mysql.run_script(task.server)
+        return
+    script = task.scratch("mask") / "script"  # on standard input, a command of the script could swallow its rest
+    script.write_bytes(sys.stdin.buffer.read())
+    _run(["sh", "-eu", str(script)], task.volume, "the script failed")
+
+
+def _run(argv: list[str], folder: Path, failure: str) -> None:
+    if status := subprocess.run(argv, cwd=folder, check=False).returncode:
+        raise CommandFailed(f"{failure}: exit status {status}")
+
+
+if __name__ == "__main__":
+    try:
+        {"send": send, "receive": receive, "mask": mask}[sys.argv[1]](Task(**read_json(os.environ["TASK"], "TASK")))
+    except (SlipwayError, OSError) as error:
+        sys.exit(str(error))

@@ -1,0 +1,99 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Record each replacement of data in the cluster, so that any machine can finish it, or find the old data that it keeps."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict, dataclass, field
+from datetime import UTC, datetime, timedelta
+
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._base import stored
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+
+GROUP = "restores"
+FORMAT = stored.Format("record of a restore")
+PREPARING, READY, SWAPPING, DONE = "preparing", "ready", "swapping", "done"
+LABEL = re.compile(r"(?:old|new)[0-9]{12}")
+_DIGITS = "%y%m%d%H%M%S"
+
+
+@dataclass(frozen=True)
+class Swap:
+    """The copy ``label`` of some parts takes the place of their live data, which stays as the copy ``name``.
+
+    ``action``: a phrase for people. ``asked``: the variables of the playbook, by which a repeated command is known. ``stopped``: the pods of each
+    workload before it was stopped, by ``<kind>/<name>``.
+    """
+
+    name: str
+    label: str
+    parts: Sequence[Part]
+    action: str
+    playbook: str
+    asked: Mapping[str, str]
+    state: str = PREPARING
+    stopped: Mapping[str, int] = field(default_factory=dict)
+
+    @property
+    def returns(self) -> bool:
+        """Whether the copy is the old data of an earlier swap. It exists nowhere else, so only a person may delete it."""
+        return self.label.startswith("old")
+
+    @property
+    def services(self) -> list[str]:
+        return sorted({name for part in self.parts for name in part.services})
+
+    @property
+    def names(self) -> str:
+        return ", ".join(part.name for part in self.parts)
+
+    def touches(self, parts: Collection[Part]) -> bool:
+        return bool({part.name for part in self.parts} & {part.name for part in parts})
+
+
+@dataclass(frozen=True)
+class Journal:
+    store: Store
+
+    def read(self) -> list[Swap]:
+        """Return the swaps, oldest first."""
+        return [_parsed(each.content, f"the record {GROUP}/{each.name}") for each in self.store.read(GROUP)]
+
+    def write(self, swap: Swap) -> Swap:
+        parts = [{"role": part.role, "declared": {**part.declared, "services": part.services}} for part in swap.parts]
+        content = json.dumps({**asdict(swap), "parts": parts, "format": FORMAT.version}).encode()
+        self.store.write(GROUP, swap.name, content, self.store.get(GROUP, swap.name))
+        return swap
+
+    def remove(self, swap: Swap) -> None:
+        if found := self.store.get(GROUP, swap.name):
+            self.store.delete(found)
+
+
+def labels(now: datetime, swaps: Sequence[Swap]) -> tuple[str, str]:
+    """Return free labels for the old and the new data."""
+    taken = {label[3:] for swap in swaps for label in (swap.name, swap.label)}
+    while (digits := now.strftime(_DIGITS)) in taken:
+        now += timedelta(seconds=1)
+    return f"old{digits}", f"new{digits}"
+
+
+def moment_of(label: str) -> datetime:
+    """Return when the run began that made a copy."""
+    return datetime.strptime(label[3:], _DIGITS).replace(tzinfo=UTC)
+
+
+def label_of_new(old: str) -> str:
+    """Return the label of the data that has taken the place of the copy ``old``."""
+    return f"new{old.removeprefix('old')}"
+
+
+def _parsed(content: bytes, where: str) -> Swap:
+    value = read_json(content, where, KEPT)
+    value = FORMAT.open(value, value.pop("format"), where)
+    return Swap(**{**value, "parts": [Part.of(each["declared"], each["role"]) for each in value["parts"]]})
