@@ -125,7 +125,7 @@ suites:
     slow:
       - benchmarks/promotion
       - tests/unit/module_utils/_clients/oci
-      - tests/unit/module_utils/_delivery/admission
+      - tests/unit/module_utils/_delivery/deployed
       - tests/unit/module_utils/_delivery/gates
       - tests/unit/module_utils/_delivery/promotion
       - tests/unit/module_utils/_addons/scan
@@ -152,7 +152,7 @@ suites:
       - tests/unit/module_utils/_addons/gitops
       - tests/unit/module_utils/_delivery/manifests
       - tests/unit/module_utils/_delivery/release
-      - tests/unit/module_utils/_delivery/trial
+      - tests/unit/module_utils/_delivery/diagnosis
       - tests/unit/module_utils/_delivery/rollout
       - tests/unit/module_utils/_delivery/score
       - tests/unit/module_utils/_infra/external_dns

@@ -7,8 +7,8 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import task
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.admit import Admitted
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import task
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.admit import Admitted
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 

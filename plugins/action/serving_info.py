@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private step: find the images and service specs that a run must keep."""
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import task
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 ActionModule = action(task.serving_info)

@@ -8,9 +8,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import opened
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results

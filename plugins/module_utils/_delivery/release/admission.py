@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the ValidatingAdmissionPolicy by which a namespace admits only listed images. ``_delivery/admission/listing.py`` decides which these are.
+"""Keep the ValidatingAdmissionPolicy by which a namespace admits only listed images. ``_delivery/deployed/listing.py`` decides which these are.
 
 https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
 """

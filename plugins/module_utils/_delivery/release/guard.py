@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import ASSET_ROLES, Outcome, Survey
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.visiting import ENTRY_ONLY, Depth
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.observe import Trial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.observe import Diagnosis
 
 Baseline = Mapping[str, Sequence[str]]
 """The services that answered before a release, each with its routes that failed even then."""
@@ -109,14 +109,14 @@ class Guard:
         own = {name: wanted.pop(name) for name in list(wanted) if name in changed}
         callers = {name: wanted.pop(name) for name in list(wanted) if name in baseline}
         with self._asker() as asker:
-            trial, depth = self._trial(manifests, asker), self.settings.depth
+            diagnosis, depth = self._diagnosis(manifests, asker), self.settings.depth
             before = self._standards(manifests, baseline)
             answers = examining.examine(asker, own, THOROUGH, before, depth)
-            _refuse_broken(answers, baseline, trial)
+            _refuse_broken(answers, baseline, diagnosis)
             answers |= examining.examine(asker, callers, THOROUGH, before, depth)
-            _refuse_broken(answers, baseline, trial)
+            _refuse_broken(answers, baseline, diagnosis)
             answers |= examining.examine(replace(asker, tools=None), wanted, _UNTIL_GOOD, before, ENTRY_ONLY)
-            return self._heard(answers, changed, trial)
+            return self._heard(answers, changed, diagnosis)
 
     def judge_beside(self, manifests: Sequence[Object], service: str, workload: str, baseline: Baseline) -> None:
         """Ask the pods of a new version that has no users yet. Raise like ``judge``."""
@@ -127,7 +127,7 @@ class Guard:
             before = {workload: self._standards(manifests, baseline).get(service, Survey())}
             depth = replace(self.settings.depth, samples=False)  # the rollout weighs errors, with far more requests
             answers = examining.examine(replace(asker, coming=manifests), {workload: inside}, THOROUGH, before, depth)
-            _refuse_broken({service: answers[workload]}, baseline, self._trial(manifests, asker))
+            _refuse_broken({service: answers[workload]}, baseline, self._diagnosis(manifests, asker))
 
     def explained(self, error: SlipwayError, manifests: Sequence[Object]) -> SlipwayError:
         """Add to the error of a failed pod all that its start shows."""
@@ -137,7 +137,7 @@ class Guard:
         faults: list[str] = []
         self.client.until = None
         with suppress(SlipwayError), self._asker() if self.settings else nullcontext() as asker:
-            faults = self._trial(manifests, asker).of_failure(*failure)
+            faults = self._diagnosis(manifests, asker).of_failure(*failure)
         return type(error)("\n".join([error.message, *faults]), **error.facts) if faults else error
 
     def _note(self, service: str, deployment: Object, survey: Survey) -> None:
@@ -170,9 +170,9 @@ class Guard:
         except SlipwayError as error:
             self.progress(f"{consequence}: {error.message}")
 
-    def _trial(self, manifests: Sequence[Object], asker: Asker | None) -> Trial:
-        """Without an asker, the trial starts nothing in the cluster."""
-        return Trial(asking.cluster_of(self.client), asker.tools if asker else None, self.namespace, manifests)
+    def _diagnosis(self, manifests: Sequence[Object], asker: Asker | None) -> Diagnosis:
+        """Without an asker, the diagnosis starts nothing in the cluster."""
+        return Diagnosis(asking.cluster_of(self.client), asker.tools if asker else None, self.namespace, manifests)
 
     @contextmanager
     def _asker(self) -> Iterator[Asker]:
@@ -189,7 +189,7 @@ class Guard:
         wanted = {name: requests.of(deployments[name], manifests, port) for name in deployments if name in services}
         return {name: own for name, own in wanted.items() if own}
 
-    def _heard(self, answers: Answers, changed: Collection[str], trial: Trial) -> Heard:
+    def _heard(self, answers: Answers, changed: Collection[str], diagnosis: Diagnosis) -> Heard:
         assert self.settings
         heard = Heard()
         stays = "no earlier version of it answered there" if self.settings.undo else "a rollback is never undone"
@@ -197,7 +197,7 @@ class Guard:
             kept = f"The release stays, because {stays}" if service in changed else "This run has not changed it"
             heard.answers.extend(answer.to_json(service) for answer in own if not answer.is_out_of_reach)
             heard.lines.extend(f"{service}: {answer.line}" for answer in own)
-            observer = trial if service in changed else replace(trial, tools=None)
+            observer = diagnosis if service in changed else replace(diagnosis, tools=None)
             for answer in own:
                 faults = observer.of_answer(service, answer) if answer.bad or service in changed else []
                 if answer.bad:
@@ -228,12 +228,12 @@ def _is_down(answer: Answer) -> bool:
     return answer.bad and not (is_flaky or answer.has_only_old_faults)
 
 
-def _refuse_broken(answers: Answers, baseline: Baseline, trial: Trial) -> None:
+def _refuse_broken(answers: Answers, baseline: Baseline, diagnosis: Diagnosis) -> None:
     for service in sorted(answers.keys() & baseline.keys()):
         for answer in answers[service]:
             if answer.bad and not answer.has_only_old_faults and answer.request.route not in baseline[service]:
                 head = f"{service} answered before this release, but now {answer.line}"
-                faults = [] if _lacks_only_files(answer) else trial.of_answer(service, answer)
+                faults = [] if _lacks_only_files(answer) else diagnosis.of_answer(service, answer)
                 next_step = _next_step(answer, answers[service])
                 lines = [head, f"  cause: {CAUSE}", *_log(answer), *faults, f"  next:  {next_step}"]
                 facts = {"service": service, "url": answer.request.url, "log": list(answer.log)}

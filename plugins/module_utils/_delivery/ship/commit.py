@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients import git
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore, source
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.context import Context

@@ -28,10 +28,9 @@ def view(
 ) -> dict[str, Any]:
     """Return plain data for templates. Values from a role's result are empty until the role has run."""
     settings = environment.settings
-    of_features = {key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()}
     backup_key = command_line.backup_key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")
     return {
-        **of_features,
+        **_of_features(environment, backup_key),
         "guests": guests.view(environment),
         **_names(environment),
         "providers": settings.providers,
@@ -47,7 +46,6 @@ def view(
         **_services(environment),
         **_observability(environment),
         "telemetry": environment.results.of("observability").get("otlp", {}),
-        "backups": _backups(of_features.get("backups", {}), backup_key),
         "standby_region": settings.standby_region,
         "conditions": conditions.view(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
@@ -61,6 +59,13 @@ def view(
         "state_is_forbidden": settings.state_is_forbidden,
         **_options(environment, command_line),
     }
+
+
+def _of_features(environment: Environment, backup_key: str) -> dict[str, Any]:
+    """The core's roles take ``backups``, so that also exists without its add-on: empty, as if backups were off."""
+    values = {key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()}
+    backups = values.get("backups")
+    return values | {"backups": {**backups, "key": backup_key} if backups else {}}
 
 
 def _names(environment: Environment) -> dict[str, Any]:
@@ -156,11 +161,6 @@ def _resources(environment: Environment) -> dict[str, Any]:
         "providing": environment.providing,
         "bindings": environment.bindings,
     }
-
-
-def _backups(option: Mapping[str, Any], key: str) -> dict[str, Any]:
-    """The roles of the core take this option, so it also exists without the add-on: empty, as if backups were off."""
-    return {**option, "key": key} if option else {}
 
 
 def _observability(environment: Environment) -> dict[str, Any]:

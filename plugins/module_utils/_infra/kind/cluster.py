@@ -14,13 +14,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
+    first_start,
     flaws,
     login,
     machine_flaws,
     pod_network,
     readiness,
     removal,
-    trial,
     upgrade,
     volumes,
 )
@@ -85,14 +85,14 @@ def _try_image(request: Request, seen: Observed, decided: Plan, work: Work) -> R
     """Apply the plan. Give up the nodes if they do not come up, but only while the cluster is new and empty."""
     cluster = request.cluster
     is_new = decided.create and seen.record is None
-    if is_new and trial.has_failed(cluster.state, cluster.image):  # in the background, or in an earlier run
+    if is_new and first_start.has_failed(cluster.state, cluster.image):  # in the background, or in an earlier run
         return _given_up(request, seen, f"see {cluster.state / 'create.log'}")
     if is_new:
-        trial.begin(cluster.state, cluster.image)
+        first_start.begin(cluster.state, cluster.image)
     try:
         return _apply(request, seen, decided, work)
     except (CommandFailed, NotReady) as error:
-        if not trial.is_open(cluster.state, cluster.image) or any(cluster.volumes.glob("*")):
+        if not first_start.is_open(cluster.state, cluster.image) or any(cluster.volumes.glob("*")):
             raise
         work.give_up()
         with (cluster.state / "create.log").open("a") as log:

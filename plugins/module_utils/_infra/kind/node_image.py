@@ -22,7 +22,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ticker impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import choice, image_name, node_parts, node_root, pod_network, record, trial, upgrade
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
+    choice,
+    first_start,
+    image_name,
+    node_parts,
+    node_root,
+    pod_network,
+    record,
+    upgrade,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.image_name import BUILD, PACKAGES, PULLED
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.node_parts import ARCHIVE, MANIFEST, Addon, Kubernetes, Part
 
@@ -167,7 +176,7 @@ class _Planner:
             return False
         upstream = Reference.parse(request.upstream)
         by_digest = upstream.with_digest(upstream.digest) if upstream.digest else upstream
-        return trial.has_failed(request.cluster, str(by_digest))
+        return first_start.has_failed(request.cluster, str(by_digest))
 
     def plan(self, chosen: choice.Choice) -> _Plan:
         shop = self._shop

@@ -11,7 +11,7 @@ from pathlib import Path
 from ansible_collections.slipway.platform.plugins.module_utils._base import command
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import firewall_rule, host, trial
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import firewall_rule, first_start, host
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.config import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Request
@@ -90,7 +90,7 @@ def _remove_files(request: Request) -> None:
     if request.link:
         request.link.unlink(missing_ok=True)
         remove_if_empty(request.link.parent)
-    trial.forget(state)
+    first_start.forget(state)
     for name in ("cluster.yaml", "create.log", "record.json"):
         (state / name).unlink(missing_ok=True)
     remove_if_empty(state)

@@ -26,6 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
     config,
+    first_start,
     flaws,
     host,
     login,
@@ -38,7 +39,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
     record,
     removal,
     static_pods,
-    trial,
     upgrade,
     volumes,
 )
@@ -141,7 +141,7 @@ class Work:
         self._stop_orphans()
         self._engine.remove(cluster.node_names)
         self._request.kubeconfig.unlink(missing_ok=True)
-        trial.fail(cluster.state)
+        first_start.fail(cluster.state)
 
     def _stop_orphans(self) -> None:
         """Kill a kind process of an interrupted run, which would continue in the new containers, because they have the same names."""
@@ -356,7 +356,7 @@ class Work:
         made = record.read(self._request)
         assert made is not None
         record.write(self._request.cluster.state, made, self._request.kubeconfig)
-        trial.succeed(self._request.cluster.state)
+        first_start.succeed(self._request.cluster.state)
 
 
 def _silent(error: CommandFailed) -> str:

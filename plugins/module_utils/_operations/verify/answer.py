@@ -18,8 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import Survey
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.visiting import SAMPLE, Depth
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial import serving
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.observe import Trial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis import serving
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.observe import Diagnosis
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.busy import NEVER
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
 
@@ -87,13 +87,13 @@ def _diagnosed(asker: Asker, question: Question, answer: Answer) -> Answer:
     if not is_suspect or answer.request.status or answer.verdict is Verdict.UNKNOWN:
         return answer
     variables = asker.cluster.client.find(CONFIG_MAP, asker.namespace, f"{labels.NAME}={question.service}")
-    trial = Trial(asker.cluster, None, asker.namespace, [question.deployment, *variables])
-    faults = trial.of_serving(question.service, answer)
+    diagnosis = Diagnosis(asker.cluster, None, asker.namespace, [question.deployment, *variables])
+    faults = diagnosis.of_serving(question.service, answer)
     if not faults:
         return answer
     said = answer.reason if answer.bad else f"answers {answer.status}"
     reason = "; ".join([said, *(fault.cause for fault in faults)])
-    return replace(answer, verdict=Verdict.BAD, reason=reason, log=tuple(trial.lines(question.service, faults)))
+    return replace(answer, verdict=Verdict.BAD, reason=reason, log=tuple(diagnosis.lines(question.service, faults)))
 
 
 def _store(asker: Asker, service: str, record: standards.Record) -> None:

@@ -10,9 +10,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.ans
 from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.judges.stores import DATABASE, stores
 from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.records.sources import Records
 from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.workloads import Workload
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import NAME, Folder, Given, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.status import judge, task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import declared
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import restored
@@ -61,9 +61,9 @@ def backups(records: Records, settings: Settings) -> Iterator[Fact]:
 
 def _unsaved(records: Records) -> Iterator[Fact]:
     """Find the data of other workloads that is no part of the backups."""
-    parts = declared(records.site["results"]) if records.strangers else []
+    parts = declared(records.site["results"]) if records.other_workloads else []
     known = {(part.namespace, part.claim) for part in parts}
-    for one in records.strangers:
+    for one in records.other_workloads:
         claims = {name for each in (one, *map(Workload, one.pods)) for name in each.claims}
         database = any(store.kind == DATABASE for _, store in stores(one))
         if any((one.namespace, name) not in known for name in claims) or (database and not claims):

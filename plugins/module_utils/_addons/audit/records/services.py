@@ -89,7 +89,7 @@ def secrets(records: Records) -> Iterator[Fact]:
     if store:
         unused = configured(records, f"{store} keeps secrets, and no service needs one", Coverage.of("the deliveries"))
         yield from list(records.each(of)) or [unused]
-        yield from (fact for one in records.strangers for fact in tools.secret_store(records.context, one))
+        yield from (fact for one in records.other_workloads for fact in tools.secret_store(records.context, one))
 
 
 def catalogue(records: Records) -> Iterator[Fact]:

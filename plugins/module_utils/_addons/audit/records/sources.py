@@ -126,7 +126,7 @@ class Records:
         return {primaries.name_of(one.object): one for one in found if one.kind == "Deployment"}
 
     @cached_property
-    def strangers(self) -> list[Workload]:
+    def other_workloads(self) -> list[Workload]:
         """The workloads of the audited namespaces that Slipway does not manage, so that it has no record of them."""
         found = (one for name in self.context.namespaces for one in self.context.cluster.workloads(name))
         lasting = (one for one in found if one.lasting or one.kind == "CronJob")
@@ -221,7 +221,7 @@ def judge(facts: Callable[[Records], Iterable[Fact]], of_all: bool = False) -> C
 def _without_records(records: Records, of_all: bool) -> Iterator[Fact]:
     why, cluster = "is no service of the inventory, so Slipway has no record of it", records.context.cluster
     fix = "describe it in a score.yaml, or sign an attestation that covers it"
-    yield from (unknown(one, why, fix) if of_all else passed_over(one, why) for one in records.strangers)
+    yield from (unknown(one, why, fix) if of_all else passed_over(one, why) for one in records.other_workloads)
     for namespace in records.context.namespaces:
         if gaps := cluster.gaps(namespace):
             yield passed_over(f"Namespace {namespace}", gaps[0].message)

@@ -7,9 +7,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone.plan import Step
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.server import SECONDS
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump

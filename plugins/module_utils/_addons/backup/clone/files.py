@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.cl
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import claims, exchange
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.kinds import Volume
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import carry as program
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Part, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, Object
@@ -34,7 +34,7 @@ def carry(origin: BackupContext, context: BackupContext, step: Step, label: str)
     exchange.end_copy(ours.jobs.client, step.part, label, step.part.namespace, {})
 
 
-def _opened(context: BackupContext, part: Part) -> tuple[Volume, Object]:
+def _opened(context: BackupContext, part: BackupTarget) -> tuple[Volume, Object]:
     kind = kind_of(part.kind, context)
     assert isinstance(kind, Volume)
     if not (claim := kind.jobs.client.get(CLAIM, part.namespace, part.claim)):

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.declaration import UNMASKED_WAL
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, wrong_at
@@ -25,8 +25,8 @@ _KEYS = ("masks", "leave", "unmasked")
 class Step:
     """``mask``: a script; empty to take the data as it is."""
 
-    source: Part
-    part: Part
+    source: BackupTarget
+    part: BackupTarget
     mask: str
 
 
@@ -43,7 +43,7 @@ def check_allowed(environment: str, source: str, settings: Mapping[str, Any]) ->
         )
 
 
-def masks(settings: Mapping[str, Any], parts: Sequence[Part], project_dir: Path) -> dict[str, str]:
+def masks(settings: Mapping[str, Any], parts: Sequence[BackupTarget], project_dir: Path) -> dict[str, str]:
     """Read the masks. A misspelt name would let data through unmasked, so each must be that of a part."""
     names = {part.name for part in parts}
     for key in _KEYS:
@@ -64,7 +64,7 @@ def masks(settings: Mapping[str, Any], parts: Sequence[Part], project_dir: Path)
     return found
 
 
-def steps(wanted: Sequence[Part], offered: Sequence[Part], scripts: Mapping[str, str], leave: Sequence[str]) -> tuple[list[Step], list[str]]:
+def steps(wanted: Sequence[BackupTarget], offered: Sequence[BackupTarget], scripts: Mapping[str, str], leave: Sequence[str]) -> tuple[list[Step], list[str]]:
     """Pair the parts by name. Return also a line for each part that stays as it is."""
     sources = {(part.name, family(part)): part for part in offered if not part.dispensable}
     found, lines = [], []
@@ -92,7 +92,7 @@ def check_exposure(found: Sequence[Step], unmasked: Sequence[str], has_backups: 
     waivers.refuse(problems)
 
 
-def _archives_wal(part: Part, has_backups: bool) -> bool:
+def _archives_wal(part: BackupTarget, has_backups: bool) -> bool:
     if part.kind == "rds":  # whatever the inventory says
         return True
     return part.kind == "postgres" and has_backups
@@ -110,7 +110,7 @@ def _masked_too_late(name: str) -> Problem:
     return Problem(name, cause, remedy)
 
 
-def family(part: Part) -> str:
+def family(part: BackupTarget) -> str:
     return _ALIKE.get(part.kind, part.kind)
 
 

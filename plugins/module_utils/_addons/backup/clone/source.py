@@ -10,7 +10,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import OWN_KUBECONFIG, EnvironmentSession, inventories

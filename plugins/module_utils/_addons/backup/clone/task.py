@@ -10,11 +10,11 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone import databases, files, plan, source
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.task import Prepared
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker

@@ -8,12 +8,12 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import databases, harms, planned, services, twins
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import breaking_changes, databases, planned, sandbox_pods, services
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.downtime import Downtime, about
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox import Sandbox
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twin_pages import Heard, TwinAsker
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twins import Original
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Copy, Part, listed
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pages import ProbeResult, SandboxProber
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import Original
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Copy, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.read
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, comparison
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm, ServiceTrial
 
-Answers = Mapping[str, Heard]
+Answers = Mapping[str, ProbeResult]
 """By service."""
 
 _LOG_LINES = 20
@@ -37,7 +37,7 @@ class Findings:
     """What the trial of a service has shown so far. ``parts``: the data that its migration reaches."""
 
     service: str
-    parts: Sequence[Part]
+    parts: Sequence[BackupTarget]
     is_migrated: bool = False
     migration_seconds: float | None = None
     failure: str = ""
@@ -50,7 +50,7 @@ class Findings:
         """``lacking``: see ``Planned.lacks``."""
         if lacking:
             text = f"{cause}, perhaps because only the promotion brings {listed(lacking)}"
-            self.harms.append(harms.harm(harms.UNTRIED, self.service, text))
+            self.harms.append(breaking_changes.harm(breaking_changes.UNTRIED, self.service, text))
         else:
             self.failure = cause
 
@@ -72,7 +72,7 @@ class CandidateTrial:
 
     context: BackupContext
     box: Sandbox
-    copies: Mapping[Part, Copy]
+    copies: Mapping[BackupTarget, Copy]
     saved: services.Saved
     fence: Object
     seconds: int
@@ -87,9 +87,9 @@ class CandidateTrial:
     ) -> list[ServiceTrial]:
         """Raise ``SlipwayError`` if the outcome is unknown. ``left_out``: the services that must not be started."""
         coming = planned.read(self.box.client, self._namespace, candidates, left_out)
-        trials = [Findings(name, self._parts_of(coming.migrations.get(name))) for name in candidates.digests]
+        trials = [Findings(name, self._targets_of(coming.migrations.get(name))) for name in candidates.digests]
         users = sorted({name for trial in trials for name in self._users(trial)})
-        before = {name: self._hear(self._running_asker, name, None) for name in users}
+        before = {name: self._probe(self._running_asker, name, None) for name in users}
         for trial in trials:
             self._migrate(trial, coming, before)
         self.box.remove([twin.twin for twin in self.running.services], patient=False)
@@ -103,7 +103,7 @@ class CandidateTrial:
     def _namespace(self) -> str:
         return str(self.context.params["services_namespace"])
 
-    def _parts_of(self, migration: planned.Migration | None) -> list[Part]:
+    def _targets_of(self, migration: planned.Migration | None) -> list[BackupTarget]:
         read = {name for _, name in migration.pod.reads} if migration else set()
         return [part for part in self.copies if part.name in read]
 
@@ -115,14 +115,14 @@ class CandidateTrial:
         return [twin.name for twin in self.running.services if twin.name in using or twin in reading]
 
     @cached_property
-    def _running_asker(self) -> TwinAsker:
+    def _running_asker(self) -> SandboxProber:
         routes = asking.routing_objects(self.box.client, self._namespace)
-        return TwinAsker(self.box, self.running, routes, self.context.progress)
+        return SandboxProber(self.box, self.running, routes, self.context.progress)
 
-    def _hear(self, asker: TwinAsker, name: str, earlier: Heard | None) -> Heard:
+    def _probe(self, asker: SandboxProber, name: str, earlier: ProbeResult | None) -> ProbeResult:
         version = "running version" if asker is self._running_asker else "candidate"
         with Ticker(self.context.progress).during(f"Asking the {version} of {name}"):
-            return asker.hear(name, earlier)
+            return asker.probe(name, earlier)
 
     # -- the migration
 
@@ -131,7 +131,7 @@ class CandidateTrial:
             trial.gaps.append("the migration, because no backup has its data")
             return
         migration, released = coming.migrations[trial.service], coming.released
-        twin_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
+        sandbox_pod_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
         reader = databases.Databases(self.context, self.box.namespace, self.saved, released.servers)
         with_schema = [part for part in trial.parts if part.kind in databases.KINDS]
         copies = {part: reader.opened(part, self.copies[part]) for part in with_schema}
@@ -140,7 +140,7 @@ class CandidateTrial:
             for part in with_schema:
                 looking = reader.opened(part, self.copies[part], _LOOK_SECONDS)
                 trial.downtime.watch_locks(looking, before[part].tables)
-            pod = self._run_watched(trial, twin_of(migration.pod, migration.seconds), migration, answers)
+            pod = self._run_watched(trial, sandbox_pod_of(migration.pod, migration.seconds), migration, answers)
             if cause := self._failure(pod, trial, migration):
                 trial.fail(cause, coming.lacks([migration.pod]))
                 return
@@ -148,8 +148,8 @@ class CandidateTrial:
             after = {part: databases.contents_of(copies[part], before[part].catalog, use) for part in with_schema}
         trial.is_migrated = True
         for part in with_schema:
-            trial.harms += harms.of_database(part.name, before[part], after[part])
-            trial.gaps += harms.gaps(before[part], after[part])
+            trial.harms += breaking_changes.of_database(part.name, before[part], after[part])
+            trial.gaps += breaking_changes.gaps(before[part], after[part])
         others = [part.name for part in trial.parts if part not in with_schema]
         trial.gaps += [f"the changes to {listed(others)}"] if others else []
 
@@ -215,7 +215,7 @@ class CandidateTrial:
     def _try_both_versions(self, trials: Sequence[Findings], coming: planned.Planned, before: Answers) -> None:
         """Start the running versions anew, as a rollback does: some programs check the schema only when they start."""
         asked = self._with_startable_candidate(trials, coming)
-        returning = replace(self.running, services=list(map(twins.without_migration, self.running.services)))
+        returning = replace(self.running, services=list(map(sandbox_pods.without_migration, self.running.services)))
         self.box.remove([twin.twin for twin in returning.services])
         in_turn = any(twin.claims for twin in returning.services)  # a volume may serve only one node
         began = self.box.client.clock()
@@ -252,16 +252,16 @@ class CandidateTrial:
                 names = listed([twin.name for twin in unready])
                 trial.fail(f"the candidate of {names} does not start after the migration", coming.lacks(unready))
             else:
-                self._judge_candidate(trial, coming, sum((before[name] for name in self._users(trial)), Heard()))
+                self._judge_candidate(trial, coming, sum((before[name] for name in self._users(trial)), ProbeResult()))
 
-    def _judge_candidate(self, trial: Findings, coming: planned.Planned, earlier: Heard) -> None:
-        asker = TwinAsker(self.box, coming.released, coming.routing, self.context.progress)
-        heard = self._hear(asker, trial.service, earlier)
+    def _judge_candidate(self, trial: Findings, coming: planned.Planned, earlier: ProbeResult) -> None:
+        asker = SandboxProber(self.box, coming.released, coming.routing, self.context.progress)
+        heard = self._probe(asker, trial.service, earlier)
         worse, lost = heard.worse_than(earlier, heard.removed)
         trial.gaps += heard.gaps("the candidate", earlier)
         if not (worse or lost):
             return
-        faults = "; ".join(harms.told(worse, lost))
+        faults = "; ".join(breaking_changes.told(worse, lost))
         trial.fail(f"the candidate is worse than the running version: {faults}", coming.lacks(coming.released.services))
         self._note(f"The candidate of {trial.service} fails at:", [page.line for page in worse])
         self._note("The log of the candidate ends with:", asker.log(trial.service, _LOG_LINES))
@@ -276,7 +276,7 @@ class CandidateTrial:
         for trial in (trial for trial in trials if not self._users(trial)):
             trial.gaps.append("the running version on the migrated data")
         for name, earlier in before.items():
-            found, gaps = ([harms.of_start(name)], []) if name in unready else self._way_back(name, earlier)
+            found, gaps = ([breaking_changes.of_start(name)], []) if name in unready else self._way_back(name, earlier)
             if found and name not in unready:
                 broken.add(name)
             for trial in (trial for trial in trials if name in self._users(trial)):
@@ -284,21 +284,21 @@ class CandidateTrial:
                 trial.gaps += gaps
         return broken
 
-    def _way_back(self, name: str, earlier: Heard) -> tuple[list[Harm], list[str]]:
+    def _way_back(self, name: str, earlier: ProbeResult) -> tuple[list[Harm], list[str]]:
         """Return the harms to a running version, and the gaps."""
-        heard = self._hear(self._running_asker, name, earlier)
+        heard = self._probe(self._running_asker, name, earlier)
         worse, lost = heard.worse_than(earlier)
         self._note(f"After the migration, the running version of {name} fails at:", [page.line for page in worse])
         if worse or lost:
             self._note("The log of the running version ends with:", self._running_asker.log(name, _LOG_LINES))
-        return harms.of_pages(name, worse, lost), heard.gaps("the running version", earlier)
+        return breaking_changes.of_pages(name, worse, lost), heard.gaps("the running version", earlier)
 
     def _start(self, releases: Sequence[services.Released]) -> list[Original]:
         """Return the services whose programs have run, but are not ready. Raise if the cluster is the cause."""
         waiting: dict[str, tuple[Original, Object]] = {}
         for released in releases:
-            twin_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
-            waiting |= {twin.twin: (twin, twin_of(twin, 3 * self.seconds)) for twin in released.services}
+            sandbox_pod_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
+            waiting |= {twin.twin: (twin, sandbox_pod_of(twin, 3 * self.seconds)) for twin in released.services}
         unready = []
         while waiting:
             try:
@@ -323,6 +323,6 @@ def _has_run(pod: Object | None) -> bool:
     """Tell whether a program of the service itself has started."""
     status = (pod or {}).get("status") or {}
     statuses = [*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())]
-    own = [status for status in statuses if status["name"] != twins.CLOSED]
+    own = [status for status in statuses if status["name"] != sandbox_pods.CLOSED]
     states = [status.get(key) or {} for status in own for key in ("state", "lastState")]
     return any("running" in state or "terminated" in state for state in states)

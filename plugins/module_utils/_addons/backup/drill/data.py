@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.outcome import Measured, Outcome, compared
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Copy, Kept, Kind, Part, Point, fingerprint_of
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Copy, Kept, Kind, Point, fingerprint_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
@@ -30,7 +30,7 @@ class Data:
     namespace: str
     ticker: Ticker
     made: ExitStack
-    copies: dict[Part, Copy] = field(default_factory=dict)
+    copies: dict[BackupTarget, Copy] = field(default_factory=dict)
     surveys: list[Callable[[], None]] = field(default_factory=list)
 
     def prove(self, kind: Kind, parts: Sequence[Measured]) -> None:
@@ -106,7 +106,7 @@ class Data:
         with self._step("Checking", "damage", [each]):
             self.outcome.note(each.part.name, "damage", Coverage.of("the structure of the copy"), kind.check(each.part, copy))
 
-    def _discard(self, kind: Kind, part: Part, label: str) -> None:
+    def _discard(self, kind: Kind, part: BackupTarget, label: str) -> None:
         with self.outcome.checking("cleanup", part.name):
             kind.discard(part, self.copies.get(part) or Copy(label, self.namespace))
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import harms, services, twins
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Copy, Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import breaking_changes, sandbox_pods, services
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Copy
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import psql
@@ -29,9 +29,9 @@ class Databases:
     context: BackupContext
     namespace: str
     saved: services.Saved
-    servers: Mapping[str, twins.Original]
+    servers: Mapping[str, sandbox_pods.Original]
 
-    def opened(self, part: Part, copy: Copy, seconds: float = _ALL_SECONDS) -> Database:
+    def opened(self, part: BackupTarget, copy: Copy, seconds: float = _ALL_SECONDS) -> Database:
         """``seconds``: for each script."""
         entries = self.saved.get((self.context.params["services_namespace"], part.name))
         if not entries:
@@ -61,19 +61,19 @@ def contents_of(
     database: Database,
     earlier: Catalog | None = None,
     use: Callable[[], None] = lambda: None,
-) -> harms.Contents:
+) -> breaking_changes.Contents:
     """``earlier``: the catalog before a migration. Without it, any column may be about to get another type.
 
     ``use`` repeats the requests that the running version has got during the migration.
     """
     catalog = database.catalog()
-    elements = harms.countable(catalog)
+    elements = breaking_changes.countable(catalog)
     seconds = _TABLE_SECONDS * len({element.place for element in elements})
     counts = database.count_elements(elements, seconds)
     if earlier is not None:
-        return harms.Contents(catalog, counts, _steady_checksums(database, harms.converted(earlier, catalog), use))
+        return breaking_changes.Contents(catalog, counts, _steady_checksums(database, breaking_changes.converted(earlier, catalog), use))
     columns = [(element, element.type) for element in elements if not element.is_relation]
-    return harms.Contents(catalog, counts, database.checksums(columns, seconds))
+    return breaking_changes.Contents(catalog, counts, database.checksums(columns, seconds))
 
 
 def _steady_checksums(

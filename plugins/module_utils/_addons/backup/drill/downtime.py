@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Generic, TypeVar
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import harms
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import breaking_changes
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._base.repeating import repeating
@@ -98,14 +98,14 @@ class Downtime:
             for table, barred, seconds in _distinct(spells.longest):
                 text = f"the migration {_WORDS[barred].format(table)} for {about(seconds)}"
                 if seconds >= HARMFUL_SECONDS and barred is not Barred.ROWS:
-                    found.append(harms.harm(harms.LOCKS, f"{database}/{table}", text))
+                    found.append(breaking_changes.harm(breaking_changes.LOCKS, f"{database}/{table}", text))
                 else:
                     notes.append(text)
         for service in self.failures:
             seconds = self.failing_seconds(service)
             text = f"the running version of {service} fails for {about(seconds)} during the migration"
             if seconds >= HARMFUL_SECONDS:
-                found.append(harms.harm(harms.BREAKS, f"{service}:migration", text))
+                found.append(breaking_changes.harm(breaking_changes.BREAKS, f"{service}:migration", text))
             elif seconds >= _TOLD_SECONDS:
                 notes.append(text)
         more = [f"and {len(notes) - _MOST_NOTES} more such notes"] if len(notes) > _MOST_NOTES else []

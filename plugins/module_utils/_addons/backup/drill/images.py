@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, listed
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import images, saved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.save import Request
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history

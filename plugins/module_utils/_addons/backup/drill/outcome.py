@@ -13,9 +13,9 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Fingerprint, Item, Part, differences, listed
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import NAME, Bucket, Folder, Objectives
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Fingerprint, Item, differences, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, SlipwayError, Unreachable
@@ -33,7 +33,7 @@ _WORDS = {Verdict.BAD: "FAILED", Verdict.UNKNOWN: "UNKNOWN", Verdict.NOT_YET: "s
 class Measured:
     """The figures of a part; None until its step has passed. ``logged``: the store has its log, so the objective ``rpo`` applies, and not ``files_rpo``."""
 
-    part: Part
+    part: BackupTarget
     logged: bool = False
     point: str = ""
     rpo: float | None = None
@@ -94,7 +94,7 @@ class Outcome:
         except SlipwayError as error:
             # A service must start in time. The drill's own pods say nothing about the backups by being late.
             late = check != "start" and error.facts.get("expired")
-            verdict = Verdict.UNKNOWN if late or answers.is_missing(error) else Verdict.BAD
+            verdict = Verdict.UNKNOWN if late or availability.is_missing(error) else Verdict.BAD
             self.blocked |= isinstance(error, Busy)
             for subject in subjects:
                 self.mark(subject, check, verdict, [error.message])
@@ -167,7 +167,7 @@ class Outcome:
             "rpo_seconds": _rounded(self.rpo(True)),
             "files_rpo_seconds": _rounded(self.rpo(False)),
             "rto_seconds": _rounded(self.rto),
-            "parts": [self._part(each) for each in self.parts],
+            "parts": [self._target(each) for each in self.parts],
             "images": self.images,
             # Only the first line: the others quote logs, which may show rows, and the statement is kept for good.
             "problems": [_line(each).partition("\n")[0] for each in self.failures()],
@@ -175,7 +175,7 @@ class Outcome:
             "findings": [each | {"reason": each["reason"].partition("\n")[0]} for each in attention(self.findings)],
         }
 
-    def _part(self, each: Measured) -> dict[str, Any]:
+    def _target(self, each: Measured) -> dict[str, Any]:
         return {
             "name": each.part.name,
             "kind": each.part.kind,

@@ -10,8 +10,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import services, twins
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twins import Original
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import sandbox_pods, services
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import Original
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, migrated, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, NETWORK_POLICY, SECRET, SERVICE, Object
@@ -80,7 +80,7 @@ def read(client: Client, namespace: str, candidates: Candidates, left_out: Colle
     ports = {name: spec.get("ports", ()) for name, spec in specs.items()}
     names = services.with_callees(candidates.digests, policies, web.keys() - set(left_out))
     originals = [Original(namespace, name, labels.template(web[name])["spec"], ports.get(name, ())) for name in names]
-    originals = [replace(twins.of_service(original, None), is_planned=True) for original in originals]
+    originals = [replace(sandbox_pods.of_service(original, None), is_planned=True) for original in originals]
     jobs = filter(migrated.is_migration, candidates.definitions)
     migrations = {parts.service_of(job): _migration(namespace, job) for job in jobs}
     migrations = {name: migration for name, migration in migrations.items() if name in candidates.digests}

@@ -12,7 +12,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twins import CLOSED, FENCE, OPEN_PORT, TWIN, isolation_failure
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import CLOSED, FENCE, OPEN_PORT, TWIN, isolation_failure
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards

@@ -10,11 +10,11 @@ import shlex
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import twins
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import sandbox_pods
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox import Sandbox
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twins import Original
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Copy, Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import Original
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Copy
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrated, migrations, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -79,7 +79,7 @@ def read(client: Client, namespace: str, wanted: Collection[str], left_out: Coll
     first = {name: _migration(name, web[name], jobs, deployments) for name in names}
     serving = history.current(history.read(client, namespace, namespace)) if known.records else None
     old = {parts.service_of(each) for each in (serving.manifests if serving else ()) if known.superseded(each)}
-    services = [twins.of_service(_original(client, namespace, name, web[name]), first[name]) for name in names]
+    services = [sandbox_pods.of_service(_original(client, namespace, name, web[name]), first[name]) for name in names]
     skipped = [name for name in names if name in old and not first[name]]
     with_workers = {parts.service_of(deployment) for deployment in deployments if parts.process_of(deployment)}
     released = with_servers(client, services, settings_of(client, services))
@@ -112,7 +112,7 @@ def _with_companions(client: Client, services: Sequence[Original]) -> tuple[list
         for workload in needs.live(client, service.namespace, kinds, f"{own},{labels.COMPANION}"):
             pod = labels.of(labels.template(workload)) | {labels.POD_NAME: f"{workload['metadata']['name']}-0"}
             leading = [each for each in inside if selects({"matchLabels": each["spec"]["selector"]}, pod)]
-            companions += [twins.of_companion(workload, leading)] if leading else []
+            companions += [sandbox_pods.of_companion(workload, leading)] if leading else []
     return named, companions
 
 
@@ -195,10 +195,10 @@ def fence(box: Sandbox, namespace: str, pod: str) -> Object:
     live = box.client.get(POD, namespace, pod)
     if live is None:
         raise NotFound(f"the pod {namespace}/{pod} does not exist, and the drill takes its tools from that image: run `site.yml`")
-    original = twins.tools(live)
+    original = sandbox_pods.tools(live)
     for each in settings_of(box.client, [original]).values():
-        box.put(twins.settings(each, each["data"]))
-    box.put(manifest := twins.fence(original))
+        box.put(sandbox_pods.settings(each, each["data"]))
+    box.put(manifest := sandbox_pods.fence(original))
     return manifest
 
 
@@ -208,23 +208,23 @@ def log_in(run: execute.Execute, namespace: str, access: Mapping[str, str], bind
     variables |= {"PGHOST": _address(access), "PGPORT": access.get("port") or binding["port"].decode(), "PGSSLMODE": "require", "PGCONNECT_TIMEOUT": "30"}
     script = f"export {shlex.join(f'{name}={value}' for name, value in variables.items())}; exec psql -X --no-password -c SELECT </dev/null\n"
     try:
-        run(execute.Target(namespace, twins.FENCE, twins.FENCE), ["busybox", "sh"], 60, script.encode())
+        run(execute.Target(namespace, sandbox_pods.FENCE, sandbox_pods.FENCE), ["busybox", "sh"], 60, script.encode())
     except CommandFailed as error:
-        if answers.is_missing(error):
+        if availability.is_missing(error):
             raise
         raise Denied(f"the saved login does not open the copy: {' '.join(error.facts.get('last_lines') or [error.message])}") from None
 
 
-def start(box: Sandbox, released: Released, copies: Mapping[Part, Copy], saved: Saved, fence: Object, seconds: int) -> None:
+def start(box: Sandbox, released: Released, copies: Mapping[BackupTarget, Copy], saved: Saved, fence: Object, seconds: int) -> None:
     """Return when all services are ready. ``fence``: the running pod."""
-    twin_of = connect(box, released, copies, saved, fence, seconds)
-    box.run([twin_of(service, 3 * seconds) for service in released.services], seconds)
+    sandbox_pod_of = connect(box, released, copies, saved, fence, seconds)
+    box.run([sandbox_pod_of(service, 3 * seconds) for service in released.services], seconds)
 
 
 def connect(
     box: Sandbox,
     released: Released,
-    copies: Mapping[Part, Copy],
+    copies: Mapping[BackupTarget, Copy],
     saved: Saved,
     fence: Object,
     seconds: int,
@@ -235,28 +235,28 @@ def connect(
     reached = [(host_of(binding), access) for binding, access in bindings if host_of(binding)]
     addresses = {name: _address(access) for host, access in reached for name in (host, access["host"])}
     addresses = {name: address for name, address in addresses.items() if name != address}
-    box.client.map(box.put, [twins.settings(each, data_of(each, saved, served)) for each in released.settings.values()])
+    box.client.map(box.put, [sandbox_pods.settings(each, data_of(each, saved, served)) for each in released.settings.values()])
     servers = [server for host, server in released.servers.items() if host not in addresses]
     for each in (*servers, *released.services):
         if each.ports:
-            addresses |= dict.fromkeys(each.hosts(short=each not in servers), box.put(twins.service(each))["spec"]["clusterIP"])
+            addresses |= dict.fromkeys(each.hosts(short=each not in servers), box.put(sandbox_pods.service(each))["spec"]["clusterIP"])
 
-    def twin_of(original: Original, lifetime: int) -> Object:
-        return twins.pod(original, _claims(original, copies), addresses, fence, lifetime)
+    def sandbox_pod_of(original: Original, lifetime: int) -> Object:
+        return sandbox_pods.pod(original, _claims(original, copies), addresses, fence, lifetime)
 
     if absent := [server for server in servers if not box.client.get(POD, box.namespace, server.twin)]:
-        _start_servers(box, absent, twin_of, seconds)
-    return twin_of
+        _start_servers(box, absent, sandbox_pod_of, seconds)
+    return sandbox_pod_of
 
 
 def _start_servers(
     box: Sandbox,
     servers: Sequence[Original],
-    twin_of: Callable[[Original, int], Object],
+    sandbox_pod_of: Callable[[Original, int], Object],
     seconds: int,
 ) -> None:
-    box.client.map(box.put, [twin_of(server, _SERVER_SECONDS) for server in servers if not server.is_awaited])
-    box.run([twin_of(server, _SERVER_SECONDS) for server in servers if server.is_awaited], seconds)
+    box.client.map(box.put, [sandbox_pod_of(server, _SERVER_SECONDS) for server in servers if not server.is_awaited])
+    box.run([sandbox_pod_of(server, _SERVER_SECONDS) for server in servers if server.is_awaited], seconds)
 
 
 def _address(access: Mapping[str, str]) -> str:
@@ -282,7 +282,7 @@ def _decoded(secret: Object) -> dict[str, bytes]:
     return {key: base64.b64decode(value) for key, value in (secret.get("data") or {}).items()}
 
 
-def _claims(original: Original, copies: Mapping[Part, Copy]) -> dict[str, str]:
+def _claims(original: Original, copies: Mapping[BackupTarget, Copy]) -> dict[str, str]:
     found = {
         part.claim: copy.access.get("claim", "") for part, copy in copies.items() if part.namespace == original.namespace and part.claim in original.claims
     }

@@ -11,7 +11,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import images, sandbox, services
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.candidate_trial import CandidateTrial
@@ -21,11 +21,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.dr
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox import Sandbox
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.trial_outcome import TrialOutcome
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import claims
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Copy, Part, by_kind, declared, listed
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import NAME, Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import saved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store, opened
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Copy, by_kind, declared, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, Denied, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
@@ -117,7 +117,7 @@ def _store(given: Given, outcome: Outcome, progress: Progress) -> Store | None:
     except SlipwayError as error:
         if given.key and isinstance(error, InvalidInput | Denied):
             raise
-        outcome.mark(ENVIRONMENT, "store", Verdict.UNKNOWN if answers.is_missing(error) else Verdict.BAD, [error.message])
+        outcome.mark(ENVIRONMENT, "store", Verdict.UNKNOWN if availability.is_missing(error) else Verdict.BAD, [error.message])
         return None
     outcome.history = store.history
     outcome.note(ENVIRONMENT, "store", Coverage.of(f"the password of the backup storage, with the key of the {outcome.key}"))
@@ -230,7 +230,7 @@ class Drill:
         for line in (line for name in released.left_out for line in migrated.left_out(name, forcing)):
             self.context.progress(line)
 
-    def _log_in(self, copies: Mapping[Part, Copy]) -> None:
+    def _log_in(self, copies: Mapping[BackupTarget, Copy]) -> None:
         run = execute.connect(self.context.kubeconfig)
         for part, copy in copies.items():
             binding = self.secrets.get((self.context.params["services_namespace"], part.name), {})
@@ -239,7 +239,7 @@ class Drill:
                     services.log_in(run, self.box.namespace, copy.access, binding)
                     self.outcome.note(part.name, "login", Coverage.of("a login with the saved password"))
 
-    def _start(self, released: services.Released, copies: Mapping[Part, Copy], fence: Object, seconds: int) -> None:
+    def _start(self, released: services.Released, copies: Mapping[BackupTarget, Copy], fence: Object, seconds: int) -> None:
         self.outcome.images = {each.name: each.spec["containers"][0]["image"] for each in released.services}
         subjects = list(map(_subject, self.outcome.images))
         with self.outcome.checking("start", *subjects), self.outcome.recovering():

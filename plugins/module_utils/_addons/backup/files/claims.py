@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -102,7 +102,7 @@ def lasting(client: Client, namespace: str | None) -> list[Object]:
     ]
 
 
-def undeclared(client: Client, parts: Sequence[Part], namespaces: Sequence[str] | None = None) -> list[str]:
+def undeclared(client: Client, parts: Sequence[BackupTarget], namespaces: Sequence[str] | None = None) -> list[str]:
     """Return each claim that no part saves or calls dispensable, as namespace/name. Without ``namespaces``, look in the whole cluster."""
     found = [each["metadata"] for namespace in ([None] if namespaces is None else set(namespaces)) for each in lasting(client, namespace)]
     return sorted(

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.fi
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.claims import COPY, PART
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.jobs import Jobs
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.manifests import short
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import wait
@@ -43,32 +43,32 @@ class Plan:
     policies: dict[str, str]
 
 
-def name_of(part: Part, label: str) -> str:
+def name_of(part: BackupTarget, label: str) -> str:
     """Return the name of the claim of a copy."""
     return f"{part.name}-{label}"
 
 
-def begin_copy(client: Client, part: Part, label: str, namespace: str, spec: Object) -> None:
+def begin_copy(client: Client, part: BackupTarget, label: str, namespace: str, spec: Object) -> None:
     """Create the claim of a copy. No swap takes it before ``end_copy``."""
     claim = _copy_claim(part, label, namespace, spec)
     client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {_UNFINISHED: "true"}}})
 
 
-def end_copy(client: Client, part: Part, label: str, namespace: str, annotations: Mapping[str, str]) -> Object:
+def end_copy(client: Client, part: BackupTarget, label: str, namespace: str, annotations: Mapping[str, str]) -> Object:
     return client.merge(CLAIM, namespace, name_of(part, label), {"metadata": {"annotations": {_UNFINISHED: None, **annotations}}})
 
 
-def _copy_claim(part: Part, label: str, namespace: str, spec: Object) -> Object:
+def _copy_claim(part: BackupTarget, label: str, namespace: str, spec: Object) -> Object:
     return CLAIM.manifest(name_of(part, label), namespace, {PART: short(part.name, 63), COPY: label}, spec=spec)
 
 
-def pending(client: Client, part: Part) -> Plan | None:
+def pending(client: Client, part: BackupTarget) -> Plan | None:
     """Return the plan of an exchange that was interrupted."""
     found = client.get(CONFIG_MAP, part.namespace, name_of(part, "swap"))
     return Plan(**read_json(found["data"]["plan"], f"the plan of the swap of {part.name}")) if found else None
 
 
-def swap(jobs: Jobs, part: Part, label: str, keep_as: str, saved: Object | None) -> None:
+def swap(jobs: Jobs, part: BackupTarget, label: str, keep_as: str, saved: Object | None) -> None:
     """``saved``: the claim as it was at the backup, in case it is lost."""
     client = jobs.client
     if earlier := pending(client, part):
@@ -84,7 +84,7 @@ def swap(jobs: Jobs, part: Part, label: str, keep_as: str, saved: Object | None)
     _carry_out(jobs, part, plan)
 
 
-def _check_swap(client: Client, part: Part, copy: Object, label: str, keep_as: str) -> None:
+def _check_swap(client: Client, part: BackupTarget, copy: Object, label: str, keep_as: str) -> None:
     if _UNFINISHED in (copy["metadata"].get("annotations") or {}) or not copy["spec"].get("volumeName") or copy["metadata"].get("deletionTimestamp"):
         raise Conflict(f"the copy {label} of {part.name} is incomplete: restore it again")
     if client.get(CLAIM, part.namespace, name_of(part, keep_as)):
@@ -94,7 +94,7 @@ def _check_swap(client: Client, part: Part, copy: Object, label: str, keep_as: s
             raise Busy(f"the pod {part.namespace}/{pod['metadata']['name']} uses {part.claim}, and nothing would start it again: delete it first")
 
 
-def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
+def _plan(client: Client, part: BackupTarget, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
     label = copy["metadata"]["name"].removeprefix(name_of(part, ""))
     _check_swap(client, part, copy, label, keep_as)
     notes = claims.shape(live)["metadata"] if live else (saved or {}).get("metadata", {})
@@ -112,7 +112,7 @@ def _bound(claim: Object) -> Object:
     return {**claims.shape(claim)["spec"], "volumeName": claim["spec"]["volumeName"]}
 
 
-def _carry_out(jobs: Jobs, part: Part, plan: Plan) -> None:
+def _carry_out(jobs: Jobs, part: BackupTarget, plan: Plan) -> None:
     client, copy = jobs.client, name_of(part, plan.label)
     for volume in plan.policies:
         client.merge(VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": "Retain"}})

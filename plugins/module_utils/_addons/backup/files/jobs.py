@@ -16,20 +16,20 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import manifests
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.manifests import CONTAINER, Source, Work, short
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import points, steps
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import (
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access, health
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.restic import Restic
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import (
     BackupContext,
+    BackupTarget,
     Changed,
     Fingerprint,
     Item,
     Kept,
-    Part,
     Point,
     Survey,
     in_turn,
     listed,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access, health
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, Conflict, NotFound, NotReady, Unreachable
@@ -50,7 +50,7 @@ _GONE_SECONDS = 600
 _READ_WHOLE = 1024 * MIB
 
 
-def repository(part: Part) -> str:
+def repository(part: BackupTarget) -> str:
     """Return the name of a part's repository. Each has its own, so that no job waits for the lock of another, nor can read another's data."""
     return short(f"{part.kind}-{part.name}", 40)
 
@@ -74,13 +74,13 @@ class Jobs:
         clock = self.context.clock
         return Client.open(self.context.kubeconfig, clock=clock.monotonic, sleep=clock.sleep)
 
-    def scheduled(self, part: Part, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
+    def scheduled(self, part: BackupTarget, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
         work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
         cron_job = manifests.cron_job(work, rpo or self.context.store.given.settings.objectives.files_rpo)
         return [*manifests.needed(work), cron_job], bool(work.access and work.access.changed)
 
-    def save(self, part: Part, source: Source, name: str) -> Point:
+    def save(self, part: BackupTarget, source: Source, name: str) -> Point:
         """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
         work = self._work_to_save(f"{_scheduled_name(part)}-{secrets.token_hex(3)}", part, source, name)
         self.until_none(
@@ -96,10 +96,10 @@ class Jobs:
             self.context.progress(f"{part.name}: its repository was damaged, and is repaired; {outcome} ({printable(fault)})")
         return next(point for point in kept.points if point.id == made["point"])
 
-    def points(self, part: Part) -> Sequence[Point]:
+    def points(self, part: BackupTarget) -> Sequence[Point]:
         return self.kept(part).points
 
-    def kept(self, part: Part) -> Kept:
+    def kept(self, part: BackupTarget) -> Kept:
         restic = self._restic(part)
         snapshots = restic.snapshots() if restic.exists() else []
         found = [
@@ -109,12 +109,12 @@ class Jobs:
         gone = [each.name or stamp(each.at) for each in points.lost(snapshots)]
         return Kept(found, lost=[f"damage in the backup storage has taken these restore points: {listed(gone)}"] if gone else [])
 
-    def is_empty(self, part: Part) -> bool:
+    def is_empty(self, part: BackupTarget) -> bool:
         """Tell whether no job has ever saved the part. This is quicker than restic."""
         store = self.context.store
         return not store.place.names(f"{store.path(repository(part))}/snapshots")
 
-    def survey(self, part: Part) -> tuple[Survey, Kept]:
+    def survey(self, part: BackupTarget) -> tuple[Survey, Kept]:
         """Read the repository: a large one in slices, another on each day."""
         kept, slices = self.kept(part), range(1, health.SLICES + 1)
         large = any(point.size > _READ_WHOLE for point in kept.points)
@@ -128,7 +128,7 @@ class Jobs:
         step = "Run `backup.yml`, which repairs it, and names the restore points that are lost"
         return Survey(coverage, [f"{fault}. {step}"] if fault else [], kept.lost), kept
 
-    def record(self, part: Part, point: Point) -> Mapping[str, Any]:
+    def record(self, part: BackupTarget, point: Point) -> Mapping[str, Any]:
         """Return the summary that the job wrote: ``items`` of the source's fingerprint, the ``claim``, and the number of ``moving`` files.
 
         ``changed`` has the first of their names, unless the point is of an earlier release.
@@ -137,7 +137,7 @@ class Jobs:
         found: Mapping[str, Any] = read_json(text, f"the record of {part.name}", KEPT)
         return found
 
-    def last_failure(self, part: Part) -> str:
+    def last_failure(self, part: BackupTarget) -> str:
         """Return the error of the part's newest backup that has ended; empty if it succeeded."""
         ended = [(ready.verdict(each), each["metadata"]) for each in self.client.find(JOB, part.namespace, _saving(part))]
         ended = [(verdict, job) for verdict, job in ended if verdict.state != "waiting"]
@@ -147,16 +147,16 @@ class Jobs:
         said = self._result(part.namespace, job["name"]).get("error")
         return str(said or f"kubectl describe job --namespace={part.namespace} {job['name']} tells why")
 
-    def fetch(self, part: Part, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
+    def fetch(self, part: BackupTarget, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
         """Restore a point, and compare it with the hashes from its source. Return ``items``, the fingerprint, and ``damage``."""
         granted = access.grant(self.context.store, namespace or part.namespace, repository(part), read_only=True)
         return self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "restore", "point": point.id}, granted))
 
-    def fingerprint(self, part: Part, source: Source, label: str, namespace: str = "") -> Fingerprint:
+    def fingerprint(self, part: BackupTarget, source: Source, label: str, namespace: str = "") -> Fingerprint:
         return fingerprint_of(self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "fingerprint"}))["items"])
 
     @contextmanager
-    def holding(self, part: Part, source: Source, label: str) -> Iterator[Programs]:
+    def holding(self, part: BackupTarget, source: Source, label: str) -> Iterator[Programs]:
         """Yield the way to run programs in a pod that has the data. The pod ends with the block, also after SIGKILL."""
         work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold"})
         kubectl = Kubectl.find(self.context.kubeconfig, part.namespace, self.context.progress)
@@ -167,7 +167,7 @@ class Jobs:
             self.until_ready(pod := self.client.find(POD, part.namespace, f"job-name={work.name}")[0])
             yield Programs.in_pod(kubectl, Pod(self.context.kubeconfig, part.namespace, pod["metadata"]["name"], CONTAINER))
 
-    def stop(self, part: Part, label: str, namespace: str = "") -> None:
+    def stop(self, part: BackupTarget, label: str, namespace: str = "") -> None:
         """Delete the Job for a copy, which a killed run may have left."""
         self._remove(namespace or part.namespace, _name(part, label))
 
@@ -186,17 +186,17 @@ class Jobs:
     def until_ready(self, item: Object) -> None:
         wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.context.progress)
 
-    def _restic(self, part: Part) -> Restic:
+    def _restic(self, part: BackupTarget) -> Restic:
         return Restic(self.context.store, repository(part))
 
-    def _work_to_save(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
+    def _work_to_save(self, job: str, part: BackupTarget, source: Source, name: str, check_mode: bool = False) -> Work:
         keep = self.context.store.given.settings.keep.total_seconds()
         task: dict[str, Any] = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
         if may_change := part.declared.get("may_change"):
             task["may_change"] = list(may_change)
         return self._work(job, part.namespace, part, source, task, access.grant(self.context.store, part.namespace, repository(part), check_mode=check_mode))
 
-    def _work(self, name: str, namespace: str, part: Part, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
+    def _work(self, name: str, namespace: str, part: BackupTarget, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
         results = self.context.results
         if not (image := results.get("backup", {}).get("image")):
             raise NotFound(f"{self.context.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run `site.yml`", early=True)
@@ -248,13 +248,13 @@ class Jobs:
         self.until_none(lambda: self.client.find(POD, namespace, f"{labels.INSTANCE}={name}"))
 
 
-def _scheduled_name(part: Part) -> str:
+def _scheduled_name(part: BackupTarget) -> str:
     return short(f"backup-{part.name}", 52)  # the limit for a CronJob
 
 
-def _saving(part: Part) -> str:
+def _saving(part: BackupTarget) -> str:
     return labels.matching(manifests.saving(part.name))
 
 
-def _name(part: Part, label: str) -> str:
+def _name(part: BackupTarget, label: str) -> str:
     return short(f"copy-{part.name}-{label}", 63)

@@ -14,13 +14,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.fi
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.claims import COPY, PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.jobs import Jobs, changed_in, fingerprint_of
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.manifests import Source, short
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import (
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import (
     OF_USERS,
     BackupContext,
+    BackupTarget,
     Copy,
     Fingerprint,
     Kept,
-    Part,
     Point,
     Survey,
     Target,
@@ -50,7 +50,7 @@ class Volume:
     def __init__(self, context: BackupContext) -> None:
         self.context, self.jobs = context, Jobs(context)
 
-    def source(self, part: Part) -> Source:
+    def source(self, part: BackupTarget) -> Source:
         """Describe the live data. The claim may be absent: then its CronJob can't succeed, which raises an alert."""
         claim, users = self.jobs.client.get(CLAIM, part.namespace, part.claim), self._users(part)
         if claim:
@@ -72,14 +72,14 @@ class Volume:
             beside=() if claim and "ReadWriteMany" in claim["spec"]["accessModes"] else users,
         )
 
-    def scheduled(self, parts: Sequence[Part], check_mode: bool) -> tuple[list[Object], bool]:
+    def scheduled(self, parts: Sequence[BackupTarget], check_mode: bool) -> tuple[list[Object], bool]:
         made = [self.jobs.scheduled(part, self.source(part), check_mode) for part in parts]
         return [each for objects, _ in made for each in objects], any(changed for _, changed in made)
 
-    def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+    def save(self, parts: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """For a drill, which is quick and proves, return the newest point: it must test what the CronJob saved."""
 
-        def one(part: Part) -> Point:
+        def one(part: BackupTarget) -> Point:
             if quick and prove and (saved := self.jobs.points(part)):
                 point = saved[-1]
             else:
@@ -92,10 +92,10 @@ class Volume:
 
         return [one(part) for part in parts]
 
-    def kept(self, parts: Sequence[Part], **_of_a_log: bool) -> list[Kept]:
+    def kept(self, parts: Sequence[BackupTarget], **_of_a_log: bool) -> list[Kept]:
         """The newest point has the names of its changed files."""
 
-        def one(part: Part) -> Kept:
+        def one(part: BackupTarget) -> Kept:
             kept = self.jobs.kept(part)
             if not (kept.points and kept.points[-1].changed.count):
                 return kept
@@ -105,8 +105,8 @@ class Volume:
 
         return list(map(one, parts))
 
-    def survey(self, parts: Sequence[Part], namespace: str) -> list[Survey]:
-        def one(part: Part) -> Survey:
+    def survey(self, parts: Sequence[BackupTarget], namespace: str) -> list[Survey]:
+        def one(part: BackupTarget) -> Survey:
             found, kept = self.jobs.survey(part)
             if found.damage or len(kept.points) < 2:
                 return found
@@ -122,13 +122,13 @@ class Volume:
 
         return list(map(one, parts))
 
-    def finish(self, _part: Part, copy: Copy) -> Copy:
+    def finish(self, _part: BackupTarget, copy: Copy) -> Copy:
         return copy
 
-    def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
+    def restore(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str = "") -> list[Copy]:
         return [self._restore(part, self._point(part, target), label, namespace) for part in parts]
 
-    def fingerprint(self, part: Part, copy: Copy | None = None) -> Fingerprint:
+    def fingerprint(self, part: BackupTarget, copy: Copy | None = None) -> Fingerprint:
         """A restored copy has the fingerprint that its Job took. That leaves out the files that changed during the save, as the point's does."""
         if not copy:
             self._claim(part.namespace, part.claim)
@@ -139,7 +139,7 @@ class Volume:
             return fingerprint_of(restored["items"])
         return self.jobs.fingerprint(part, self.on_copy(part, copy.label, namespace, restored.get("identity", {})), copy.label, namespace)
 
-    def check(self, part: Part, copy: Copy) -> list[str]:
+    def check(self, part: BackupTarget, copy: Copy) -> list[str]:
         """Return the differences from the source that the restore found. A drill, whose copy is in another namespace, also asks whether saving works."""
         restored = _restored(self._claim(copy.namespace or part.namespace, exchange.name_of(part, copy.label)))
         damage = restored.get("damage", [])
@@ -148,15 +148,15 @@ class Volume:
         failure = self.jobs.last_failure(part)
         return [*damage, *([f"its last backup failed: {failure}"] if failure else [])]
 
-    def swap(self, part: Part, label: str, keep_as: str) -> None:
+    def swap(self, part: BackupTarget, label: str, keep_as: str) -> None:
         copy = self.jobs.client.get(CLAIM, part.namespace, exchange.name_of(part, label))
         exchange.swap(self.jobs, part, label, keep_as, _restored(copy).get("shape") if copy else None)
 
-    def copies(self, part: Part) -> list[Copy]:
+    def copies(self, part: BackupTarget) -> list[Copy]:
         found = self.jobs.client.find(CLAIM, part.namespace, f"{COPY},{PART}={short(part.name, 63)}")
         return [_copy(each, "") for each in found]
 
-    def discard(self, part: Part, copy: Copy) -> None:
+    def discard(self, part: BackupTarget, copy: Copy) -> None:
         client, namespace = self.jobs.client, copy.namespace or part.namespace
         if namespace == part.namespace and (plan := exchange.pending(client, part)) and copy.label in (plan.label, plan.keep_as):
             raise Busy(f"a swap of {part.name} with the copy {plan.label} was interrupted: repeat that restore, which finishes it")
@@ -166,7 +166,7 @@ class Volume:
                 raise Conflict(f"the claim {namespace}/{claim['metadata']['name']} is no copy of {part.name}, but has the name of one: rename its resource")
             exchange.delete(self.jobs, namespace, claim["metadata"]["name"], claim["metadata"]["uid"])
 
-    def _point(self, part: Part, target: Target) -> Point:
+    def _point(self, part: BackupTarget, target: Target) -> Point:
         if isinstance(target, Point) and target.part == part.name:
             return target
         if isinstance(target, Point):  # parts share a point by its name
@@ -177,7 +177,7 @@ class Volume:
             raise NotFound(f"the backup storage has no such restore point of {part.name}: `backup.yml -e list=true` shows them")
         return fitting[-1]
 
-    def _restore(self, part: Part, point: Point, label: str, elsewhere: str) -> Copy:
+    def _restore(self, part: BackupTarget, point: Point, label: str, elsewhere: str) -> Copy:
         client, namespace, record = self.jobs.client, elsewhere or part.namespace, self.jobs.record(part, point)
         live, saved = client.get(CLAIM, part.namespace, part.claim), record["claim"]
         if not (shape := claims.shape(live) if live else saved["shape"]):
@@ -197,14 +197,14 @@ class Volume:
         restored["doubt"] = part.doubt(changed_in(record))
         return _copy(exchange.end_copy(client, part, label, namespace, {_RESTORED: json.dumps(restored)}), elsewhere)
 
-    def on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
+    def on_copy(self, part: BackupTarget, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
         identity = self._identity(part, namespace, self._users(part), saved)
         if identity.get("runAsUser"):  # a new volume belongs to root
             identity = {"fsGroup": identity.get("runAsGroup", identity["runAsUser"]), "fsGroupChangePolicy": "OnRootMismatch"} | identity
         volume = {"name": "data", "persistentVolumeClaim": {"claimName": exchange.name_of(part, label)}}
         return Source({"method": self.method}, identity, [volume], [{"name": "data", "mountPath": "/data"}])
 
-    def _identity(self, part: Part, namespace: str, users: Sequence[User], saved: Mapping[str, Any]) -> Object:
+    def _identity(self, part: BackupTarget, namespace: str, users: Sequence[User], saved: Mapping[str, Any]) -> Object:
         """Return user and groups for our pod: the declared ones, or the owner's. For a foreign claim root, if allowed: only root keeps all owners."""
         metadata = (self.jobs.client.get(NAMESPACE, None, namespace) or {}).get("metadata", {})
         if "openshift.io/sa.scc.uid-range" in (metadata.get("annotations") or {}):
@@ -219,7 +219,7 @@ class Volume:
             identity["runAsUser"] = _NOBODY
         return identity | ({"fsGroupChangePolicy": "OnRootMismatch"} if "fsGroup" in identity else {})
 
-    def _users(self, part: Part) -> list[User]:
+    def _users(self, part: BackupTarget) -> list[User]:
         return claims.users(claims.workloads(self.jobs.client, part.namespace), part.claim)
 
     def _claim(self, namespace: str, name: str) -> Object:
@@ -233,7 +233,7 @@ class Served(Volume):
 
     stops_services = False
 
-    def swap(self, part: Part, label: str, keep_as: str) -> None:
+    def swap(self, part: BackupTarget, label: str, keep_as: str) -> None:
         super().swap(part, label, keep_as)
         for user in self._users(part):
             self.jobs.until_ready(user.workload)
@@ -250,7 +250,7 @@ class Mysql(Served):
 
     method = "mysql"
 
-    def source(self, part: Part) -> Source:
+    def source(self, part: BackupTarget) -> Source:
         plain, server = super().source(part), self._server(part)
         login = {"database": part.database, "host": part.declared["host"], "port": str(part.declared["port"]), "users": "/users/users.sql"}
         return Source(
@@ -261,7 +261,7 @@ class Mysql(Served):
             server=(server.labels, int(part.declared["port"])),
         )
 
-    def on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
+    def on_copy(self, part: BackupTarget, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
         plain, server = super().on_copy(part, label, namespace, saved), self._server(part)
         others = [each for each in server.pod["volumes"] if each["name"] != server.volume]
         if namespace != part.namespace:
@@ -278,7 +278,7 @@ class Mysql(Served):
             before=[container | {"restartPolicy": "Always"}],
         )
 
-    def _lend(self, volume: Object, part: Part, label: str, namespace: str) -> Object:
+    def _lend(self, volume: Object, part: BackupTarget, label: str, namespace: str) -> Object:
         """Copy the ConfigMap or Secret of a volume into another namespace, where it is deleted with the claim of the copy."""
         for key, field, kind in (("configMap", "name", CONFIG_MAP), ("secret", "secretName", SECRET)):
             if key in volume and (found := self.jobs.client.get(kind, part.namespace, volume[key][field])):
@@ -289,7 +289,7 @@ class Mysql(Served):
                 return volume | {key: volume[key] | {field: metadata["name"]}}
         return volume
 
-    def _server(self, part: Part) -> User:
+    def _server(self, part: BackupTarget) -> User:
         if not (users := self._users(part)):
             raise NotFound(f"the namespace {part.namespace} has no server for {part.name}: run `site.yml --tags mysql` first")
         return users[0]

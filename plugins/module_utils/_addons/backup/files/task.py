@@ -15,9 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.co
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import claims
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.kinds import Volume
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.manifests import SET, short
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import OF_USERS, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import NAME, Bucket, Claim, Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import identity
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import OF_USERS, BackupTarget, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -63,7 +63,7 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         return Result()
     client, granted = Client.open(kubeconfig), False
     objects, entries, warnings = list[Object](), list[Object](), list[str]()
-    filed: list[tuple[Volume, Part]] = []
+    filed: list[tuple[Volume, BackupTarget]] = []
     if option["backups"]:
         given, results = Given.of(option["backups"]), dict(Results.among(option["results"]).by_role)
         entries, warnings = _entries(client, given.settings.claims, results, params.get("chart_namespaces") or ())
@@ -107,17 +107,17 @@ def _retire_roles(
 
 def _first_points(
     client: Client,
-    filed: Sequence[tuple[Volume, Part]],
+    filed: Sequence[tuple[Volume, BackupTarget]],
     check_mode: bool,
     progress: Progress,
 ) -> tuple[bool, list[str]]:
     """Save each new part now: its CronJob may wait for half an hour. Return whether any was saved, and failures."""
 
-    def is_new(kind: Volume, part: Part) -> bool:
+    def is_new(kind: Volume, part: BackupTarget) -> bool:
         claim = client.get(CLAIM, part.namespace, part.claim) if kind.jobs.is_empty(part) else None
         return bool(claim and claim.get("status", {}).get("phase") == "Bound")
 
-    def failure(each: tuple[Volume, Part]) -> str:
+    def failure(each: tuple[Volume, BackupTarget]) -> str:
         try:
             each[0].save([each[1]], "")
         except LeaseLost:
@@ -163,7 +163,7 @@ def _entries(
     return list(found.values()), warnings
 
 
-def _of_charts(client: Client, namespace: str, saved: Sequence[Part], known: Sequence[Part | Claim]) -> tuple[list[dict[str, Any]], list[str]]:
+def _of_charts(client: Client, namespace: str, saved: Sequence[BackupTarget], known: Sequence[BackupTarget | Claim]) -> tuple[list[dict[str, Any]], list[str]]:
     """Return an entry for each claim that no role declares and no wish names, and a warning for each that is gone."""
     present = {each["metadata"]["name"] for each in claims.lasting(client, namespace)}
     wish = Claim(namespace, "*")
@@ -173,7 +173,7 @@ def _of_charts(client: Client, namespace: str, saved: Sequence[Part], known: Seq
     return list(_of(wish, names)), gone
 
 
-def _fitting(wish: Claim, present: set[str], parts: Sequence[Part]) -> list[str]:
+def _fitting(wish: Claim, present: set[str], parts: Sequence[BackupTarget]) -> list[str]:
     """Return the claims that fit a wish, among those that exist and those of parts."""
     of_parts = {part.claim for part in parts if part.namespace == wish.namespace and part.claim}
     known = present | {name for name in of_parts if "*" not in name}

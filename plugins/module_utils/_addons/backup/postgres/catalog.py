@@ -14,9 +14,9 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.moments import written
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Kept, Point, Target
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.point_in_time import written
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Kept, Point, Target
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 
@@ -198,7 +198,7 @@ class Catalog:
 
 
 def read(run: Run) -> Catalog:
-    (info,) = answers.parsed(run("info", "--output=json"), "pgBackRest")
+    (info,) = availability.parsed(run("info", "--output=json"), "pgBackRest")
     if info["status"]["code"] > 3:  # 1 to 3 say that there is no backup
         raise CommandFailed(f"pgBackRest can't read the backup storage: {info['repo'][0]['status']['message']}")
     backups = list(map(_backup, info["backup"]))
@@ -250,12 +250,12 @@ def _history(run: Run, path: str) -> list[str]:
             raise
         return []
     if not lines:
-        raise answers.lost("pgBackRest", "")
+        raise availability.lost("pgBackRest", "")
     return lines if all(_BRANCH.fullmatch(line) for line in lines if line) else []
 
 
 def _listed(run: Run, path: str, *options: str) -> dict[str, Any]:
-    found = answers.parsed(run("repo-ls", "--output=json", *options, path), "pgBackRest")
+    found = availability.parsed(run("repo-ls", "--output=json", *options, path), "pgBackRest")
     return {name: entry for name, entry in found.items() if name != "."}
 
 

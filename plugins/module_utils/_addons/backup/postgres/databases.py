@@ -8,9 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from typing import IO
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import LABEL, Copy, Fingerprint, differences
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import fingerprint
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import LABEL, Copy, Fingerprint, differences
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
@@ -39,7 +39,7 @@ class Databases:
         return cls(psql, Programs.in_pod(Kubectl.find(psql.pod.kubeconfig, psql.pod.namespace, progress), psql.pod))
 
     def names(self) -> list[str]:
-        return list(answers.parsed(self.psql("SELECT jsonb_agg(datname ORDER BY datname) FROM pg_database;\n"), "psql"))
+        return list(availability.parsed(self.psql("SELECT jsonb_agg(datname ORDER BY datname) FROM pg_database;\n"), "psql"))
 
     def copies(self, database: str) -> list[Copy]:
         """An unfinished copy has the label ``load``."""
@@ -54,7 +54,7 @@ class Databases:
         if name not in self.names():
             raise NotFound(f"the server has no database {name}")
         script = f"{enter(name)}{fingerprint.SETTINGS}BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;\n{fingerprint.queries()} \\gexec\nCOMMIT;\n"
-        return fingerprint.read(answers.lines(self.psql(script + answers.LAST_QUERY)))[name]
+        return fingerprint.read(availability.lines(self.psql(script + availability.LAST_QUERY)))[name]
 
     def receive(self, database: str, label: str, stream: IO[bytes], origin: Databases | None = None, mask: str = "") -> list[str]:
         """Make a copy from a dump, in place of one with this label, and return warnings.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Item
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Item
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 
 SETTINGS = """\

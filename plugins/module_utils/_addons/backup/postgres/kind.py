@@ -11,22 +11,22 @@ from dataclasses import replace
 from datetime import datetime
 from functools import cached_property
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import (
-    BackupContext,
-    Copy,
-    Fingerprint,
-    Kept,
-    Part,
-    Point,
-    Survey,
-    Target,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import mark, older, pods, recovery, server
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.catalog import Catalog
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.wal import Row, Wal
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.access import grant
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import (
+    BackupContext,
+    BackupTarget,
+    Copy,
+    Fingerprint,
+    Kept,
+    Point,
+    Survey,
+    Target,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
@@ -52,7 +52,7 @@ class Postgres:
         self._context, self._result, self._ticker = context, context.results["postgres"], Ticker(context.progress)
         self._namespace: str = self._result["namespace"]
 
-    def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+    def save(self, parts: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """A quick point with a proof serves only the drill that asks for it, and is not listed."""
         if not (server.serves(pod := self._pod()) and server.history(pod)):
             raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run `site.yml`")
@@ -70,11 +70,11 @@ class Postgres:
             raise CommandFailed(f"PostgreSQL is saved, but {_damage(newest.label)}")
         return [Point(part.name, point.at, name, point.id, newest.size, prints[part.database] if prove else None) for part in parts]
 
-    def kept(self, parts: Sequence[Part], *, flush: bool = True, exact: bool = False) -> list[Kept]:
+    def kept(self, parts: Sequence[BackupTarget], *, flush: bool = True, exact: bool = False) -> list[Kept]:
         log = self._wal(flush=flush, exact=exact)
         return [log.kept(part.name) if exact else log.catalog.kept(part.name, log.end) for part in parts]
 
-    def survey(self, parts: Sequence[Part], namespace: str) -> list[Survey]:
+    def survey(self, parts: Sequence[BackupTarget], namespace: str) -> list[Survey]:
         def recover(moment: datetime) -> None:
             try:
                 self._recover((), moment, _OLDER, namespace)
@@ -102,7 +102,7 @@ class Postgres:
                     end = self._live.archived(found := self._live.read())
         return Wal(found, self._live.rows(found) if exact else [], end)
 
-    def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
+    def restore(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str = "") -> list[Copy]:
         if namespace:
             tls, authority = pods.certificate(self._result["host"])
             at = self._recover(parts, target, label, namespace, tls)
@@ -112,28 +112,28 @@ class Postgres:
         self._need_server()
         at = self._recover(parts, target, label, self._namespace)
         try:
-            prints = [self._bring(part.database, label) for part in parts]
+            prints = [self._copy_back(part.database, label) for part in parts]
         except (CommandFailed, Conflict) as error:
-            if answers.is_missing(error):
+            if availability.is_missing(error):
                 raise
             raise type(error)(f"{error.message}\n{self._offer(parts, label, at)}", keeps_copy=True) from None
         pods.remove(self._client, self._namespace, label, patient=False)
         places = [f"the database {name_of(part.database, label)}" for part in parts]
         return [Copy(label, "", where, at, fingerprint=each) for where, each in zip(places, prints, strict=True)]
 
-    def finish(self, part: Part, copy: Copy) -> Copy:
+    def finish(self, part: BackupTarget, copy: Copy) -> Copy:
         loaded, warnings = self._databases(copy.namespace, pods.name_of(copy.label)).reload(part.database)
         for warning in warnings:
             self._context.progress(warning)
         return replace(copy, fingerprint=loaded)
 
-    def fingerprint(self, part: Part, copy: Copy | None = None) -> Fingerprint:
+    def fingerprint(self, part: BackupTarget, copy: Copy | None = None) -> Fingerprint:
         with self._ticker.during(f"Counting the rows of {part.database}"):
             if copy and copy.namespace:
                 return self._databases(copy.namespace, pods.name_of(copy.label)).fingerprint(part.database)
             return self._beside.fingerprint(name_of(part.database, copy.label) if copy else part.database)
 
-    def check(self, part: Part, copy: Copy) -> list[str]:
+    def check(self, part: BackupTarget, copy: Copy) -> list[str]:
         """A copy beside the live data was just loaded, with new indexes."""
         if not copy.namespace:
             return []
@@ -144,14 +144,14 @@ class Postgres:
             found = server.damage(scratch.psql, scratch.as_recovered(part.database))
         return [*found, *([_damage(damaged)] if damaged else [])]
 
-    def swap(self, part: Part, label: str, keep_as: str) -> None:
+    def swap(self, part: BackupTarget, label: str, keep_as: str) -> None:
         self._beside.swap(part.database, label, keep_as)
 
-    def copies(self, part: Part) -> list[Copy]:
+    def copies(self, part: BackupTarget) -> list[Copy]:
         found = {label: Copy(label, where=f"the pod {self._namespace}/{pods.name_of(label)}") for label in pods.labels(self._client, self._namespace)}
         return list((found | {copy.label: copy for copy in self._beside.copies(part.database)}).values())
 
-    def discard(self, part: Part, copy: Copy) -> None:
+    def discard(self, part: BackupTarget, copy: Copy) -> None:
         pods.remove(self._client, copy.namespace or self._namespace, copy.label)
         if not copy.namespace:
             self._beside.discard(part.database, copy.label)
@@ -160,7 +160,7 @@ class Postgres:
         """Tell whether the server has no claim, or refuses to start because its volume is empty."""
         return self._client.get(CLAIM, self._namespace, server.CLAIM) is None or server.refused(self._pod())
 
-    def _recover(self, parts: Sequence[Part], target: Target, label: str, namespace: str, tls: bytes = b"") -> datetime:
+    def _recover(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str, tls: bytes = b"") -> datetime:
         """Start a restored server, and return the moment that it shows."""
         # A drill first proves that a pod of its own can list the store.
         found, _ = self._pods(namespace).read(self._result["image"]) if tls else self._catalog()
@@ -177,7 +177,7 @@ class Postgres:
             raise NotFound(f"the server had no database {lacking[0]} at {stamp(at)}; choose a moment at which it existed")
         return at
 
-    def _offer(self, parts: Sequence[Part], label: str, at: datetime) -> str:
+    def _offer(self, parts: Sequence[BackupTarget], label: str, at: datetime) -> str:
         kubectl = Kubectl.find(self._context.kubeconfig, self._namespace, self._context.progress)
         inside = shlex.join(kubectl.argv("exec", "-i", pods.name_of(label)))
         lines = [f"The restored server has all data of {stamp(at)}, and runs for a day, or until the next restore."]
@@ -186,7 +186,7 @@ class Postgres:
             lines.append(f"  to dump it, fix the dump, and load that: {inside} -- pg_dump {name} >{name}.sql")
         return "\n".join(lines)
 
-    def _bring(self, database: str, label: str) -> Fingerprint:
+    def _copy_back(self, database: str, label: str) -> Fingerprint:
         """Copy a database from the restored server to the live one, and compare the two."""
         origin, beside = self._databases(self._namespace, pods.name_of(label)), self._beside
         beside.discard(database, label)

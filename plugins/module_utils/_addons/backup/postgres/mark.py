@@ -7,10 +7,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import UTC, datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Item
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.catalog import Mark, lsn
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Item
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
@@ -93,7 +93,7 @@ def mark(psql: Psql, name: str, databases: Sequence[str] = (), attempts: int = 6
     listed = f"ARRAY[{', '.join(map(literal, databases))}]::text[]"
     script = _SCRIPT.format(attempts=attempts, blocked=_BLOCKED, databases=listed, **{key: literal(text) for key, text in texts.items()})
     try:
-        first, *lines = answers.lines(psql(script + answers.LAST_QUERY))
+        first, *lines = availability.lines(psql(script + availability.LAST_QUERY))
     except CommandFailed as error:
         if _BLOCKED not in error.message:
             raise

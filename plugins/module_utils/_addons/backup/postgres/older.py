@@ -8,11 +8,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.moments import written
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Survey, in_turn, listed
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.point_in_time import written
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.server import Server
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.wal import Wal
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Survey, in_turn, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
@@ -48,11 +48,11 @@ def survey(live: Server, log: Wal, recover: Callable[[datetime], None], now: dat
             said = "; ".join([_named(new), *log.kept("").lost])
             return Survey(coverage, [f"{said}. Run `backup.yml`, which makes a full backup"])
     lost = log.kept("").lost
-    for moment in [in_turn(moments, now)] if (moments := log.old_moments()) else []:
+    for moment in [in_turn(moments, now)] if (moments := log.old_times()) else []:
         try:
             recover(moment)
         except CommandFailed as error:
-            if answers.is_missing(error):
+            if availability.is_missing(error):
                 raise
             return Survey(coverage, [f"{written(moment)} is listed, but can't be restored: {error.message}"], lost)
         coverage += Coverage.of(f"a recovery to {written(moment)}")

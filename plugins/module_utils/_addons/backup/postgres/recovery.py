@@ -8,7 +8,7 @@ import re
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.moments import written
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.point_in_time import written
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.catalog import Plan
 
 READY, HAS_DATA, OTHER_VERSION = "slipway: ready", "slipway: the volume has data", "slipway: the backup has another version"

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import catalog, wal
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.catalog import Catalog, Mark
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
@@ -86,12 +86,12 @@ class Server:
         Return None if the pod still has the image of a release without this command.
         """
         try:
-            said = self._run("sh", "-c", f'backup "$0" && echo "{answers.END}"', "verify" if note else "damaged")
+            said = self._run("sh", "-c", f'backup "$0" && echo "{availability.END}"', "verify" if note else "damaged")
         except CommandFailed as error:
             if "usage: backup" in error.message:
                 return None
             raise
-        return frozenset(answers.lines(said, "pgBackRest"))
+        return frozenset(availability.lines(said, "pgBackRest"))
 
     def record(self, mark: Mark) -> None:
         self._run("sh", "-c", 'pgbackrest repo-put "$0" </dev/null', f"{catalog.POINTS}/{mark.id}", seconds=300)
@@ -113,7 +113,7 @@ class Server:
         query = "SELECT json_build_array(at, segment, (pg_control_system()).system_identifier) FROM slipway.archived;\n"
         if not (answer := self.psql(query).strip()):
             return None
-        at, segment, system = answers.parsed(answer, "psql")
+        at, segment, system = availability.parsed(answer, "psql")
         era, timeline = found.newest()
         kept = system % 2**64 == era.system and segment[:8] == timeline.last[:8] and segment <= timeline.last
         return datetime.fromisoformat(at).astimezone(UTC) if kept else None
@@ -136,7 +136,7 @@ def damage(psql: InPod, database: str) -> Sequence[str]:
     script = f'PGOPTIONS="{options}" pg_amcheck --username=postgres --install-missing --heapallindexed "$0" 2>&1; echo "pg_amcheck ended with the status $?"'
     said = psql.run(Target(psql.pod.namespace, psql.pod.name, psql.pod.container), ["sh", "-c", script, database], psql.seconds).splitlines()
     if not (ended := re.search(r"ended with the status (\d+)\Z", "".join(said[-1:]))):
-        raise answers.lost("the shell of pg_amcheck", "".join(said))
-    if answers.is_missing(killed := CommandFailed(f"{database}: pg_amcheck {ended[0]}", status=int(ended[1]))):
+        raise availability.lost("the shell of pg_amcheck", "".join(said))
+    if availability.is_missing(killed := CommandFailed(f"{database}: pg_amcheck {ended[0]}", status=int(ended[1]))):
         raise killed
     return [f"{database}: {' '.join(' '.join(said[:12]).split())[:1000]}"] if int(ended[1]) else []

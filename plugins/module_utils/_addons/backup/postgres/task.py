@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import pods, recovery, server
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.access import grant
@@ -37,7 +37,7 @@ class Recovered:
 
 
 def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progress) -> Recovered:
-    wanted, given, stateful = moments.read(params["to"], utc_now()), Given.of(params["backups"]), plain(params["server"], "server")
+    wanted, given, stateful = point_in_time.read(params["to"], utc_now()), Given.of(params["backups"]), plain(params["server"], "server")
     kubeconfig, namespace = Path(given.kubeconfig), stateful["metadata"]["namespace"]
     if check_mode and not kubeconfig.is_file():
         return Recovered(True)
@@ -49,7 +49,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     login_file, patches = params["pull_secret_file"], params.get("patches")
     place = pods.Pods(client, execute.connect(kubeconfig), namespace, access, login_file, progress, patches)
     found = place.read(image)[0]
-    plan = found.plan(moments.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
+    plan = found.plan(point_in_time.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
     forgotten = _forget_migrations(client, namespace, params.get("namespaces") or ())
     _free_the_claim(client, stateful)
     wish = pods.Wish(_LABEL, image, recovery.command(plan, "install"), volume={"persistentVolumeClaim": {"claimName": server.CLAIM}})
@@ -60,7 +60,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     pods.remove(client, namespace, _LABEL)
     if not outcome.startswith(recovery.READY):
         return Recovered(True, again=outcome == recovery.OTHER_VERSION)
-    progress(f"Restored PostgreSQL to {(at := moments.written(recovery.reached(outcome, plan)))}")
+    progress(f"Restored PostgreSQL to {(at := point_in_time.written(recovery.reached(outcome, plan)))}")
     for line in migrations.next_release(forgotten):
         progress(line)
     return Recovered(True, at)

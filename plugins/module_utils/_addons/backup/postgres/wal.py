@@ -10,10 +10,10 @@ from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from itertools import pairwise
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.moments import written
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Kept, Point, listed
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.point_in_time import written
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.catalog import Backup, Catalog, Mark, Timeline
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Kept, Point, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 
@@ -34,7 +34,7 @@ split($0, path, "/") == 4 && substr(path[4], 25, 1) == "-" {
     era = path[2]; folder = era path[3]; last = name
     time = substr($0, index($0, "\"time\":") + 7) + 0
 }'
-""".replace("{end}", answers.END)
+""".replace("{end}", availability.END)
 _MOST_LOST = 2000  # names in an argument
 _MARGIN = timedelta(seconds=2)
 """Recovery needs a commit after its target. A segment's last one comes shortly before the store has the file."""
@@ -62,7 +62,7 @@ class Stretch:
 
 def rows(shell: Callable[..., str], found: Catalog) -> list[Row]:
     """``shell`` runs a script with arguments."""
-    lines = answers.lines(shell(_SCRIPT, " ".join(sorted(found.lost)[:_MOST_LOST])), "pgBackRest")
+    lines = availability.lines(shell(_SCRIPT, " ".join(sorted(found.lost)[:_MOST_LOST])), "pgBackRest")
     return [
         Row(int(era.partition("-")[2]), first, last, datetime.fromtimestamp(int(float(time)), UTC))
         for era, first, last, time in map(str.split, lines)  # as the script prints them
@@ -95,7 +95,7 @@ class Wal:
         ranges = _joined([(each.begin, each.reached) for each in self.stretches])
         return replace(promised, points=points, ranges=ranges, lost=lost)
 
-    def old_moments(self) -> list[datetime]:
+    def old_times(self) -> list[datetime]:
         """Return a moment for each backup or point but the newest, or else for that. Each needs some of the WAL."""
         whole = [each for each in self.stretches if each.reached == each.end]
         old = [each for each in whole if each.end <= self.catalog.backups[-1].started] or whole[:1]

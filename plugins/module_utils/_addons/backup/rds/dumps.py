@@ -17,11 +17,11 @@ from typing import IO, Any
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import jobs
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.manifests import SCRATCH, Source, environment, short
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import points
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Fingerprint, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds import mark
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.access import DNS
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.restic import Restic
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Fingerprint, Point
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import tethered
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -60,7 +60,7 @@ def variables(login: Login) -> dict[str, str]:
     return {"SERVER": login.connection(), "SQL": _SQL}
 
 
-def source(part: Part, result: Mapping[str, Any]) -> Source:
+def source(part: BackupTarget, result: Mapping[str, Any]) -> Source:
     """Describe the container that writes the dump. ``result``: of the role postgres."""
     server = result["psql"]["administrator"]
     login = Login(_login(part), "", server["host"], int(server["port"]), server["ca_file"], part.database)
@@ -83,7 +83,7 @@ def source(part: Part, result: Mapping[str, Any]) -> Source:
     )
 
 
-def ensure_login(client: Client, psql: InPod, part: Part, check_mode: bool) -> bool:
+def ensure_login(client: Client, psql: InPod, part: BackupTarget, check_mode: bool) -> bool:
     """Give the job a login of its own, with the rights of the database's owner: the master password changes each week, and opens all databases."""
     name, owner, secret = _login(part), owner_of(part.database), client.get(SECRET, part.namespace, _secret(part))
     password = base64.b64decode(secret["data"]["password"]).decode() if secret else secrets.token_hex(24)
@@ -104,7 +104,7 @@ def ensure_login(client: Client, psql: InPod, part: Part, check_mode: bool) -> b
 class Dump:
     """A dump in the store, read by restic on this machine."""
 
-    def __init__(self, context: BackupContext, part: Part, point: Point) -> None:
+    def __init__(self, context: BackupContext, part: BackupTarget, point: Point) -> None:
         self._restic, self._database = Restic(context.store, jobs.repository(part)), part.database
         data = next((each.data for each in points.among(self._restic.snapshots()) if each.record == point.id), None)
         if data is None:
@@ -132,9 +132,9 @@ class Dump:
                     raise self._restic.error(process.returncode, said.read(4000).decode(errors="replace"))
 
 
-def _login(part: Part) -> str:
+def _login(part: BackupTarget) -> str:
     return name_of(part.database, "dump")
 
 
-def _secret(part: Part) -> str:
+def _secret(part: BackupTarget) -> str:
     return short(f"dump-{part.name}", 63)

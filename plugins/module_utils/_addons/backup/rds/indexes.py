@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.server import PIN_PATHS
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
@@ -36,7 +36,7 @@ def damage(psql: Psql, database: str, progress: Progress) -> list[str]:
         try:
             psql(enter(database) + _SETTINGS + script)
         except CommandFailed as error:
-            if answers.is_missing(error):
+            if availability.is_missing(error):
                 raise
             if script is _REBUILD or not ("permission denied" in error.message or "is not available" in error.message):
                 return [f"{database}: {' '.join(error.message.split())[:1000]}"]

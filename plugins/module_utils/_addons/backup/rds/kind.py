@@ -12,23 +12,23 @@ from dataclasses import replace
 from datetime import datetime
 from functools import cached_property
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.jobs import Jobs
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import (
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds import dumps, indexes, mark, states
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds.instances import SECONDS, Instance, Instances
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds.states import MOMENT, SNAPSHOT
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import (
     BackupContext,
+    BackupTarget,
     Copy,
     Fingerprint,
     Kept,
-    Part,
     Point,
     Survey,
     Target,
     differences,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds import dumps, indexes, mark, states
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds.instances import SECONDS, Instance, Instances
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds.states import MOMENT, SNAPSHOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
@@ -56,7 +56,7 @@ class Rds:
         self._name: str = self._result["instance_arn"].rpartition(":")[2]
         self._namespace: str = self._result["psql"]["namespace"]
 
-    def scheduled(self, parts: Sequence[Part], check_mode: bool) -> tuple[list[Object], bool]:
+    def scheduled(self, parts: Sequence[BackupTarget], check_mode: bool) -> tuple[list[Object], bool]:
         """Return the CronJobs of the dumps, and whether anything changed for them."""
         objects, changed, objective = list[Object](), False, self._context.store.given.settings.objectives.dumps_rpo
         for part in parts:
@@ -69,7 +69,7 @@ class Rds:
             objects, changed = objects + more, changed or granted
         return objects, changed
 
-    def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+    def save(self, parts: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """Take a snapshot and dumps. A quick point is a moment of the log; with a proof it serves only the drill that asks, and is not listed."""
         if not (quick and (log := self._log()) and log.live):
             if not quick:
@@ -87,31 +87,31 @@ class Rds:
         self._instances.until_restorable(log, at)
         return [Point(part.name, at, name, f"{MOMENT}{at}", fingerprint=each) for part, each in zip(parts, prints, strict=True)]
 
-    def save_last(self, parts: Sequence[Part], name: str) -> list[Point]:
+    def save_last(self, parts: Sequence[BackupTarget], name: str) -> list[Point]:
         """Dump before a teardown: a purge, now or later, deletes the WAL, the snapshots and their key."""
         return [self._dump(part, name) for part in parts]
 
-    def kept(self, parts: Sequence[Part], *, flush: bool = True, **_gaps: bool) -> list[Kept]:
+    def kept(self, parts: Sequence[BackupTarget], *, flush: bool = True, **_gaps: bool) -> list[Kept]:
         """Nothing makes RDS upload its log sooner. With ``flush``, the span of a live instance ends now, and ``restore`` waits for the upload."""
         log = self._log()
         span = (log.first, self._end(log) if flush else log.last) if log else None
         snapshots, named = self._snapshots(log), self._named(log)
 
-        def one(part: Part) -> Kept:
+        def one(part: BackupTarget) -> Kept:
             moments, saved = [Point(part.name, at, name, f"{MOMENT}{at}") for name, at in named.items()], self._jobs.kept(part)
             points = [*(states.of_snapshot(part.name, each) for each in snapshots), *moments, *saved.points]
             return Kept(sorted(points, key=lambda each: each.at), span, lost=saved.lost)
 
         return list(map(one, parts))
 
-    def survey(self, parts: Sequence[Part], _namespace: str) -> list[Survey]:
+    def survey(self, parts: Sequence[BackupTarget], _namespace: str) -> list[Survey]:
         """Only AWS can read its log and snapshots, and each restore of them costs another instance."""
         of_aws = Coverage.of(without=["the older moments and snapshots of RDS"])
         # ``check`` fails for a database without a dump.
         found = [Survey(Coverage.of("the backup storage")) if self._jobs.is_empty(each) else self._jobs.survey(each)[0] for each in parts]
         return [replace(each, coverage=each.coverage + of_aws) for each in found]
 
-    def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
+    def restore(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str = "") -> list[Copy]:
         """A dump needs no instance of its own, except for another namespace."""
         if target is None:
             return [copy for same, each in self._latest(parts) for copy in self.restore(same, each, label, namespace)]
@@ -124,22 +124,22 @@ class Rds:
         if namespace:
             access = self._open(namespace, label, instance)
             return [Copy(label, namespace, f"the RDS instance {instance['DBInstanceIdentifier']}", at, access) for _ in parts]
-        copies = [self._bring(part, label, origin, instance, at) for part in parts]
+        copies = [self._copy_back(part, label, origin, instance, at) for part in parts]
         self._instances.remove(label)
         return copies
 
-    def finish(self, part: Part, copy: Copy) -> Copy:
+    def finish(self, part: BackupTarget, copy: Copy) -> Copy:
         loaded, warnings = self._on(copy).reload(part.database)
         self._warn(warnings)
         return replace(copy, fingerprint=loaded)
 
-    def fingerprint(self, part: Part, copy: Copy | None = None) -> Fingerprint:
+    def fingerprint(self, part: BackupTarget, copy: Copy | None = None) -> Fingerprint:
         with self._ticker.during(f"Counting the rows of {part.database}"):
             if copy and copy.namespace:
                 return self._on(copy).fingerprint(part.database)
             return self._live.fingerprint(name_of(part.database, copy.label) if copy else part.database)
 
-    def check(self, part: Part, copy: Copy) -> list[str]:
+    def check(self, part: BackupTarget, copy: Copy) -> list[str]:
         """A copy beside the live data was just loaded and compared. On an instance of its own, also load the newest dump, for the loss of the account."""
         if not copy.namespace:
             return []
@@ -151,20 +151,20 @@ class Rds:
         try:
             at = self._load(part, saved[-1], "dump", server).at
         except (CommandFailed, Conflict) as error:
-            if answers.is_missing(error):
+            if availability.is_missing(error):
                 raise
             return [*found, f"the newest dump of {part.database} can't be restored: {error.message}"]
         late = at and self._context.clock.now() - at > self._context.store.given.settings.objectives.dumps_rpo
         return [*found, *([f"the newest dump of {part.database} is of {at:%Y-%m-%dT%H:%MZ}, older than dumps_rpo allows; see its CronJob"] if late else [])]
 
-    def swap(self, part: Part, label: str, keep_as: str) -> None:
+    def swap(self, part: BackupTarget, label: str, keep_as: str) -> None:
         self._live.swap(part.database, label, keep_as)
 
-    def copies(self, part: Part) -> list[Copy]:
+    def copies(self, part: BackupTarget) -> list[Copy]:
         found = {label: Copy(label, where=f"the RDS instance {each['DBInstanceIdentifier']}") for label, each in self._instances.copies()}
         return list((found | {copy.label: copy for copy in self._live.copies(part.database)}).values())
 
-    def discard(self, part: Part, copy: Copy) -> None:
+    def discard(self, part: BackupTarget, copy: Copy) -> None:
         self._instances.remove(copy.label)
         if not copy.namespace:
             self._live.discard(part.database, copy.label)
@@ -179,7 +179,7 @@ class Rds:
         for each in states.expired(self._name, backups.snapshots(self._aws, self._name), made, self._context.store.given.settings.keep):
             backups.delete_snapshot(self._aws, each.id)
 
-    def _dump(self, part: Part, name: str) -> Point:
+    def _dump(self, part: BackupTarget, name: str) -> Point:
         dumps.ensure_login(self._jobs.client, self._live.psql, part, False)
         return self._jobs.save(part, dumps.source(part, self._result), name)
 
@@ -202,9 +202,9 @@ class Rds:
         """An instance that does not serve may never upload the rest of its log."""
         return max(log.last, self._context.clock.now()) if log.live and settle.status(self._instances.live()) in settle.SETTLED else log.last
 
-    def _latest(self, parts: Sequence[Part]) -> list[tuple[list[Part], Point | datetime]]:
+    def _latest(self, parts: Sequence[BackupTarget]) -> list[tuple[list[BackupTarget], Point | datetime]]:
         """Group the parts by their latest state. A dump shows the moment at which it began, long before it was saved."""
-        log, groups = self._log(), dict[Point | datetime, list[Part]]()
+        log, groups = self._log(), dict[Point | datetime, list[BackupTarget]]()
         log = replace(log, last=self._end(log)) if log else None
         snapshots = [states.of_snapshot("", each) for each in self._snapshots(log)]
         for part in parts:
@@ -216,12 +216,12 @@ class Rds:
 
     # --- copies
 
-    def _bring(self, part: Part, label: str, origin: Databases, instance: Instance, at: datetime) -> Copy:
+    def _copy_back(self, part: BackupTarget, label: str, origin: Databases, instance: Instance, at: datetime) -> Copy:
         try:
             with self._ticker.during(f"Copying {part.database} to the live instance"):
                 loaded, warnings = self._live.take(part.database, label, origin)
         except (CommandFailed, Conflict) as error:
-            if answers.is_missing(error):
+            if availability.is_missing(error):
                 raise
             host, secret = instance["Endpoint"]["Address"], instance["MasterUserSecret"]["SecretArn"]
             offer = f"The restored instance {host} has all data of {stamp(at)}; its password is in {secret}."
@@ -239,7 +239,7 @@ class Rds:
             return self._instances.from_log(label, log, at), at
         raise NotFound(f"RDS no longer has this backup of {self._name}: `backup.yml -e list=true` shows the others")
 
-    def _entered(self, instance: Instance, parts: Sequence[Part], label: str, at: datetime) -> Databases:
+    def _entered(self, instance: Instance, parts: Sequence[BackupTarget], label: str, at: datetime) -> Databases:
         """Log in with the managed password: RDS calls an instance available before it has set that."""
         server = self._at(instance["Endpoint"]["Address"], instance["MasterUserSecret"]["SecretArn"])
         names = wait.eventually(self._aws, server.names, lambda error: isinstance(error, CommandFailed), 300)
@@ -248,7 +248,7 @@ class Rds:
             raise NotFound(f"{self._name} had no database {lacking[0]} at {stamp(at)}; choose a moment at which it existed")
         return server
 
-    def _load(self, part: Part, point: Point, label: str, server: Databases) -> Copy:
+    def _load(self, part: BackupTarget, point: Point, label: str, server: Databases) -> Copy:
         dump = dumps.Dump(self._context, part, point)
         at, saved = dump.rows()
         with self._ticker.during(f"Loading the dump of {part.database}"), dump.stream() as stream:
@@ -293,7 +293,7 @@ class Rds:
 
     @cached_property
     def _period(self) -> states.Period:
-        histories = self._context.store.histories()
+        histories = self._context.store.chains()
         at = next(index for index, each in enumerate(histories) if each.name == self._context.store.history)
         return states.Period(*(each.began for each in histories[at : at + 2]))
 

@@ -12,10 +12,10 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Fingerprint
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.mark import blocked
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.extensions import enter
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Psql
@@ -74,7 +74,7 @@ def mark(psql: Psql, databases: Sequence[str], attempts: int = 20) -> tuple[date
 
 def _one(psql: Psql, database: str, script: str) -> Fingerprint | None:
     try:
-        lines = answers.lines(psql(enter(database) + fingerprint.SETTINGS + script + answers.LAST_QUERY).lstrip())
+        lines = availability.lines(psql(enter(database) + fingerprint.SETTINGS + script + availability.LAST_QUERY).lstrip())
     except CommandFailed as error:
         if any(words in error.message for words in _DISTURBED):
             return None

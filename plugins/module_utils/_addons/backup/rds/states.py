@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Point
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Point
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.backups import Log, Snapshot
 
 POINT_TAG = "slipway:point"

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
 
-def chosen(parts: Sequence[Part], service: str, resource: str = "") -> list[Part]:
+def chosen(parts: Sequence[BackupTarget], service: str, resource: str = "") -> list[BackupTarget]:
     """Return the parts of a service, or of all, with the dispensable ones. ``resource``: its key in score.yaml, or the name of its part."""
     saved = [part for part in parts if not part.dispensable]
     services = sorted({name for part in saved for name in part.services})
@@ -21,7 +21,7 @@ def chosen(parts: Sequence[Part], service: str, resource: str = "") -> list[Part
     return _named(own, service, resource) if resource else own
 
 
-def _named(own: Sequence[Part], service: str, resource: str) -> list[Part]:
+def _named(own: Sequence[BackupTarget], service: str, resource: str) -> list[BackupTarget]:
     named = [part for part in own if resource in (part.resource, part.name)]
     if not named:
         known = {part.resource or part.name for part in own if not part.dispensable}

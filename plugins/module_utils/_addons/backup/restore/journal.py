@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from datetime import UTC, datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -32,7 +32,7 @@ class Swap:
 
     name: str
     label: str
-    parts: Sequence[Part]
+    parts: Sequence[BackupTarget]
     action: str
     playbook: str
     asked: Mapping[str, str]
@@ -52,7 +52,7 @@ class Swap:
     def names(self) -> str:
         return ", ".join(part.name for part in self.parts)
 
-    def touches(self, parts: Collection[Part]) -> bool:
+    def touches(self, parts: Collection[BackupTarget]) -> bool:
         return bool({part.name for part in self.parts} & {part.name for part in parts})
 
 
@@ -83,7 +83,7 @@ def labels(now: datetime, swaps: Sequence[Swap]) -> tuple[str, str]:
     return f"old{digits}", f"new{digits}"
 
 
-def moment_of(label: str) -> datetime:
+def time_of(label: str) -> datetime:
     """Return when the run began that made a copy."""
     return datetime.strptime(label[3:], _DIGITS).replace(tzinfo=UTC)
 
@@ -96,4 +96,4 @@ def label_of_new(old: str) -> str:
 def _parsed(content: bytes, where: str) -> Swap:
     value = read_json(content, where, KEPT)
     value = FORMAT.open(value, value.pop("format"), where)
-    return Swap(**{**value, "parts": [Part.of(each["declared"], each["role"]) for each in value["parts"]]})
+    return Swap(**{**value, "parts": [BackupTarget.of(each["declared"], each["role"]) for each in value["parts"]]})

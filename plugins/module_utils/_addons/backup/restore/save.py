@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import POINT_NAME, BackupContext, Part, Point, by_kind
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import journal
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import POINT_NAME, BackupContext, BackupTarget, Point, by_kind
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -20,13 +20,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.need
 
 
 def point_name(given: str, now: datetime) -> str:
-    if given and (not POINT_NAME.fullmatch(given) or given == moments.LATEST or journal.LABEL.fullmatch(given)):
+    if given and (not POINT_NAME.fullmatch(given) or given == point_in_time.LATEST or journal.LABEL.fullmatch(given)):
         rule = "write at most 63 small letters, digits and hyphens, with a letter first, such as before-import; latest and the names of kept copies are taken"
         raise InvalidInput(f"{given!r} can't name a restore point: {rule}")
     return given or f"manual-{now:%Y%m%d-%H%M%S}"
 
 
-def save(context: BackupContext, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False, last: bool = False) -> list[Point]:
+def save(context: BackupContext, parts: Sequence[BackupTarget], name: str, quick: bool = False, early: bool = False, last: bool = False) -> list[Point]:
     """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet.
 
     ``last``: the environment is about to go, so each point must be in the store itself.
@@ -53,14 +53,14 @@ def save(context: BackupContext, parts: Sequence[Part], name: str, quick: bool =
 
 
 def migrating(
-    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[Part], known: Known | None = None
-) -> Mapping[str, list[Part]]:
+    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[BackupTarget], known: Known | None = None
+) -> Mapping[str, list[BackupTarget]]:
     """Return each service whose migration a release would run, with the parts that it can reach and that a released version has used.
 
     Without the ``known`` migrations of the cluster, the history alone decides.
     """
     old = history.standing(revisions)
-    used, found = Needs(tuple(old)).secrets, dict[str, list[Part]]()
+    used, found = Needs(tuple(old)).secrets, dict[str, list[BackupTarget]]()
     done = set(map(id_of, old if known is None else known.baseline(old, manifests)))
     for job in sorted((m for m in manifests if m["kind"] == "Job" and id_of(m) not in done), key=service_of):
         reached = Needs((job,)).secrets & used

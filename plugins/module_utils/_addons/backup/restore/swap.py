@@ -8,10 +8,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Copy, Kind, Part, by_kind
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import journal, tell
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.journal import DONE, PREPARING, READY, SWAPPING, Journal, Swap
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.services import Services
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Copy, Kind, by_kind
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, LeaseLost, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
@@ -31,7 +31,7 @@ class Swaps:
             raise NotFound(f"{context.environment} has no cluster; to rebuild the whole environment, run `restore.yml`, without a service")
         return cls(context, Journal(store), Services(store.client, context.params["services_namespace"], context.progress))
 
-    def each(self, parts: Sequence[Part]) -> list[tuple[Kind, Part]]:
+    def each(self, parts: Sequence[BackupTarget]) -> list[tuple[Kind, BackupTarget]]:
         return [(kind, part) for kind, same in by_kind(parts, self.context) for part in same]
 
     def named(self, name: str) -> Swap:
@@ -45,7 +45,7 @@ class Swaps:
         return next((swap for swap in self.journal.read() if (swap.state, swap.playbook, swap.asked) == (SWAPPING, playbook, asked)), None)
 
     @contextmanager
-    def preparing(self, parts: Sequence[Part], action: str, playbook: str, asked: Mapping[str, str], label: str = "") -> Iterator[Swap]:
+    def preparing(self, parts: Sequence[BackupTarget], action: str, playbook: str, asked: Mapping[str, str], label: str = "") -> Iterator[Swap]:
         """Yield a swap, for which the block makes the copies. ``label``: of old data that is to return.
 
         After an error the copies are deleted, unless it offers one, with the fact ``keeps_copy``.
@@ -135,7 +135,7 @@ class Swaps:
             self.journal.write(replace(other, state=DONE))
         return swap
 
-    def _forget(self, name: str, parts: Sequence[Part]) -> None:
+    def _forget(self, name: str, parts: Sequence[BackupTarget]) -> None:
         """Take the parts whose old data is live again out of the record that kept it."""
         for earlier in self.journal.read():
             if earlier.name == name:

@@ -10,13 +10,13 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments, notes
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import notes, point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Kept, Point, declared, kept_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import bring, journal, save, tell, version
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import journal, save, side_by_side, tell, version
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.journal import DONE, Swap
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.swap import Swaps
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, Kept, Point, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -140,35 +140,35 @@ def backup_info(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 
 def _listed(name: str, kept: Kept) -> dict[str, Any]:
-    log = {"span": [*map(moments.written, kept.span or ())], "ranges": [[*map(moments.written, each)] for each in tell.ranges(kept)]}
+    log = {"span": [*map(point_in_time.written, kept.span or ())], "ranges": [[*map(point_in_time.written, each)] for each in tell.ranges(kept)]}
     return {"name": name, **log, "points": [*map(_plain, kept.points)], "lost": list(kept.lost)}
 
 
 def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress) -> Prepared:
-    request = bring.Request(params["service"], params["to"].strip(), params["resource"], params["site"].get("history") or "")
+    request = side_by_side.Request(params["service"], params["to"].strip(), params["resource"], params["site"].get("history") or "")
     if not request.service:
         raise InvalidInput("service is empty: name the service whose data is to return. Leave the variable out only to rebuild the whole environment")
     if not request.to:
-        raise InvalidInput(f"to is missing: add -e to=..., and {moments.FORMS}. To see the restore points, run `backup.yml -e list=true`")
+        raise InvalidInput(f"to is missing: add -e to=..., and {point_in_time.FORMS}. To see the restore points, run `backup.yml -e list=true`")
     swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
-    if begun := swaps.interrupted(bring.PLAYBOOK, asdict(request)):
+    if begun := swaps.interrupted(side_by_side.PLAYBOOK, asdict(request)):
         return _resumed(swaps, begun, check_mode)
-    wanted = moments.read(request.to, swaps.context.clock.now())
+    wanted = point_in_time.read(request.to, swaps.context.clock.now())
     swaps = swaps if request.returns else Swaps.of(context_of(params["site"], progress))
-    planned = bring.plan(swaps, request, wanted)
+    planned = side_by_side.plan(swaps, request, wanted)
     back = _version(swaps.context, request, planned, params)
     planned = replace(planned, action=planned.action + back.action)
     _shown([*planned.lines, *back.lines], progress)
     if check_mode:
         progress(Foretold(f"Would {planned.action}"))
         return Prepared(planned.action, revision=back.revision)
-    return Prepared(planned.action, bring.prepare(swaps, request, planned, params["damaged"]).name, back.revision)
+    return Prepared(planned.action, side_by_side.prepare(swaps, request, planned, params["damaged"]).name, back.revision)
 
 
 def _version(
     context: BackupContext,
-    request: bring.Request,
-    planned: bring.Plan,
+    request: side_by_side.Request,
+    planned: side_by_side.Plan,
     params: Mapping[str, Any],
 ) -> version.Return:
     if params["gitops"]:
@@ -183,7 +183,7 @@ def _version(
 def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
     swaps.context.progress(tell.resumed(begun.action, check_mode))
     if not (check_mode or begun.stopped):  # stopped services have written nothing since the comparison, and should not wait for another
-        bring.compare(swaps, begun, {})
+        side_by_side.compare(swaps, begun, {})
     return Prepared(begun.action, begun.name)
 
 
@@ -249,7 +249,7 @@ def _commands(context: BackupContext) -> Mapping[str, str]:
 
 
 def _plain(point: Point) -> dict[str, Any]:
-    return {"part": point.part, "at": moments.written(point.at), "name": point.name, "size": point.size}
+    return {"part": point.part, "at": point_in_time.written(point.at), "name": point.name, "size": point.size}
 
 
 def _shown(lines: Iterable[str], progress: Progress) -> list[str]:

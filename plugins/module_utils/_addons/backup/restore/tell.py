@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Fingerprint, Item, Kept, Part, Point, differences
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.journal import DONE, SWAPPING, Swap
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Fingerprint, Item, Kept, Point, differences
 from ansible_collections.slipway.platform.plugins.module_utils._base import hints, table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold
@@ -24,10 +24,10 @@ def command(commands: Mapping[str, str], playbook: str, /, **variables: str) -> 
 
 def when(moment: datetime) -> str:
     """Round up to a second: as the moment of a restore, the text then still means this point."""
-    return moments.written(moment + timedelta(microseconds=-moment.microsecond % 1_000_000))
+    return point_in_time.written(moment + timedelta(microseconds=-moment.microsecond % 1_000_000))
 
 
-def points(parts: Sequence[Part], kept: Mapping[str, Kept], whole: bool) -> list[str]:
+def points(parts: Sequence[BackupTarget], kept: Mapping[str, Kept], whole: bool) -> list[str]:
     """Return a table of the kept ranges, and one of the points. Without ``whole``, only the newest points of each part are shown."""
     spans = [(part.name, part.kind, each) for part in parts for each in _ranges(part, kept.get(part.name, Kept()))]
     limits = [f"{part.name}: {each}" for part in parts for each in _limits(part, kept.get(part.name, Kept()))]
@@ -45,10 +45,10 @@ def ranges(kept: Kept) -> Sequence[Span]:
     return [*filter(None, [kept.span])] if kept.ranges is None else kept.ranges
 
 
-def _ranges(part: Part, kept: Kept) -> list[str]:
+def _ranges(part: BackupTarget, kept: Kept) -> list[str]:
     if part.dispensable:
         return [f"not saved: {part.dispensable}"]
-    seconds = [(when(first), moments.written(last.replace(microsecond=0))) for first, last in ranges(kept)]
+    seconds = [(when(first), point_in_time.written(last.replace(microsecond=0))) for first, last in ranges(kept)]
     if found := [f"every moment from {first} to {last}" for first, last in seconds if first <= last]:
         return found
     if not kept.points:
@@ -56,7 +56,7 @@ def _ranges(part: Part, kept: Kept) -> list[str]:
     return [f"the restore points from {when(kept.points[0].at)} to {when(kept.points[-1].at)}"]
 
 
-def _limits(part: Part, kept: Kept) -> list[str]:
+def _limits(part: BackupTarget, kept: Kept) -> list[str]:
     doubts = [part.doubt(point.changed) for point in kept.points[-1:]]
     return [*kept.lost, *(f"in its newest restore point, {each}" for each in doubts if each)]
 
@@ -103,7 +103,7 @@ def kept_copies(swaps: Sequence[Swap], commands: Mapping[str, str]) -> list[str]
     return lines
 
 
-def _covering(parts: Sequence[Part]) -> list[str]:
+def _covering(parts: Sequence[BackupTarget]) -> list[str]:
     """Return few services that together use all parts."""
     names: list[str] = []
     for part in sorted(parts, key=lambda each: len(each.services)):

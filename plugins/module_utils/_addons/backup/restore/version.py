@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
@@ -42,8 +42,8 @@ class Return:
 class Restored:
     """``parts``: those that return, of ``all_parts``. ``point``: the name of the restore point, or any other text."""
 
-    parts: Sequence[Part]
-    all_parts: Sequence[Part]
+    parts: Sequence[BackupTarget]
+    all_parts: Sequence[BackupTarget]
     moment: datetime
     point: str
 
@@ -60,7 +60,7 @@ class Restored:
 
 def choose(revisions: Sequence[Revision], restored: Restored, keeps: bool) -> Return:
     """Plan the return. ``keeps``: a person wants only the data. Raise ``InvalidInput`` if the version is forgotten."""
-    earlier = _serving_then(revisions, restored, keeps)
+    earlier = _deployed_then(revisions, restored, keeps)
     then = served.versions(earlier.manifests) if earlier else {}
     running = _other_versions(revisions, then)
     changed = [name for name in restored.services if name in running]
@@ -93,7 +93,7 @@ def _other_versions(revisions: Sequence[Revision], then: Mapping[str, Served]) -
     return found
 
 
-def _serving_then(revisions: Sequence[Revision], restored: Restored, keeps: bool) -> Revision | None:
+def _deployed_then(revisions: Sequence[Revision], restored: Restored, keeps: bool) -> Revision | None:
     good = [each for each in revisions if each.status in (history.DEPLOYED, history.SUPERSEDED)]
     # The next release begins within a second of such a point, so only its name is sure to tell.
     if named := _BEFORE_MIGRATION.fullmatch(restored.point):

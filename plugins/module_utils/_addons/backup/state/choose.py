@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.notes import RELEASES, SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.saved import Snapshot, holding
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
@@ -36,10 +36,10 @@ class Source:
     over: bool = True
 
 
-def source(catalog: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source | None:
+def source(catalog: RecoveryCatalog, history: str, wanted: point_in_time.RecoveryTarget) -> Source | None:
     """Return None if nothing is lost, and nothing earlier is asked for."""
     notes = catalog.notes
-    if history or wanted != moments.LATEST or catalog.empty:
+    if history or wanted != point_in_time.LATEST or catalog.empty:
         return _first(catalog, [history] if history else catalog.histories[::-1], wanted) or _refuse(catalog, history, wanted)
     if catalog.lost or notes.emptied:
         name, only = (notes.history, catalog.lost) if catalog.lost else (notes.earlier, notes.emptied)
@@ -48,19 +48,21 @@ def source(catalog: RecoveryCatalog, history: str, wanted: moments.RecoveryTarge
     return None if notes.rebuilt else _first(catalog, [name for name in reversed(catalog.histories) if name < catalog.current], wanted)
 
 
-def _first(catalog: RecoveryCatalog, histories: Sequence[str], wanted: moments.RecoveryTarget) -> Source | None:
+def _first(catalog: RecoveryCatalog, histories: Sequence[str], wanted: point_in_time.RecoveryTarget) -> Source | None:
     return next((Source(name, found) for name in histories if (found := holding(catalog.states(name), wanted))), None)
 
 
-def _refuse(catalog: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source:
+def _refuse(catalog: RecoveryCatalog, history: str, wanted: point_in_time.RecoveryTarget) -> Source:
     states = [each for name in ([history] if history else catalog.histories) for each in catalog.states(name)]
     where = f"the backup chain {history}" if history else "the backup storage"
-    if not states or wanted == moments.LATEST:
+    if not states or wanted == point_in_time.LATEST:
         alone = "If it has data, start empty, and restore each service with -e service=NAME -e history=NAME -e to=latest"
         raise NotFound(f"{where} has no saved secrets and records, because no run with backups has ended there. {alone}")
     if isinstance(wanted, datetime):
-        first = moments.written(min(each.at for each in states).replace(microsecond=0))
-        raise InvalidInput(f"{moments.written(wanted)} is outside the kept range of {where}, which begins after {first}; choose a later moment, or latest")
+        first = point_in_time.written(min(each.at for each in states).replace(microsecond=0))
+        raise InvalidInput(
+            f"{point_in_time.written(wanted)} is outside the kept range of {where}, which begins after {first}; choose a later moment, or latest"
+        )
     names = list(dict.fromkeys(each.point for each in reversed(states) if each.point))[:5]
-    known = f"its newest restore points are {', '.join(names)}" if names else moments.FORMS
+    known = f"its newest restore points are {', '.join(names)}" if names else point_in_time.FORMS
     raise InvalidInput(f"{where} has no restore point {wanted} of the whole environment; {known}. For a restore point of one service, use -e service=NAME")

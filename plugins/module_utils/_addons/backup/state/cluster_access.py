@@ -12,10 +12,10 @@ from functools import cached_property
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Part, declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store, of_cluster
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
@@ -89,6 +89,6 @@ class ClusterAccess:
         return tell.command(self.option["commands"], playbook, **variables)
 
     @property
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[BackupTarget]:
         """The parts that the roles have declared, and that are saved."""
         return [part for part in declared(self.context(None).results) if not part.dispensable]

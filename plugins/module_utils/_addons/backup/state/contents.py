@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part, declared
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RELEASE, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -47,7 +47,7 @@ class State:
         return Results.among(cache.results_in(self.group(cache.GROUP))).by_role
 
     @property
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[BackupTarget]:
         return [part for part in declared(self.results) if not part.dispensable]
 
     @property

@@ -9,9 +9,9 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.exchange import SWAPPED
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.notes import RELEASES, SECRETS, Notes
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Kept, Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import server
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.cluster_access import ClusterAccess
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Kept
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, DEPLOYMENT, NAMESPACE, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
@@ -45,14 +45,14 @@ def holders(place: ClusterAccess, client: Client) -> dict[str, str]:
     return found
 
 
-def exists(place: ClusterAccess, part: Part) -> bool:
+def exists(place: ClusterAccess, part: BackupTarget) -> bool:
     """Tell whether a part has a holder, which may have outlived all else of its environment."""
     if part.kind == "rds":
         return bool(place.rds_name) and has_instance(place)
     return bool(place.cluster and _holder(place, place.cluster.client, part))
 
 
-def _holder(place: ClusterAccess, client: Client, part: Part) -> str:
+def _holder(place: ClusterAccess, client: Client, part: BackupTarget) -> str:
     if part.kind == "rds":  # a restore replaces the instance, and keeps its name
         return _ANY if has_instance(place) else ""
     if part.kind == "postgres" and lacks_server(client, part):
@@ -69,12 +69,12 @@ def has_instance(place: ClusterAccess) -> bool:
     return read.instance(place.aws, place.rds_name) is not None
 
 
-def lacks_server(client: Client, part: Part) -> bool:
+def lacks_server(client: Client, part: BackupTarget) -> bool:
     """Tell whether the volume of PostgreSQL is missing or empty. The role's result may be missing, too."""
     return not _identity(client.get(CLAIM, part.namespace, part.claim)) or server.refused(client.get(POD, part.namespace, server.POD))
 
 
-def before(client: Client, part: Part, kept: Kept) -> Kept:
+def before(client: Client, part: BackupTarget, kept: Kept) -> Kept:
     """Return the points of a lost claim. A StatefulSet makes a new one at once, and the CronJob may have saved that since."""
     claim = client.get(CLAIM, part.namespace, part.claim) if part.claim and not kept.span else None
     made = claim["metadata"].get("creationTimestamp") if claim and _identity(claim) else None

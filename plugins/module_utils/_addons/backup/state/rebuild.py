@@ -10,10 +10,9 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments, notes
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import notes, point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.notes import Plan
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part, kept_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import bring, journal, tell
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import journal, side_by_side, tell
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import choose, images, live, losses, save
@@ -21,12 +20,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.st
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.saved import Saved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store, opened, remembered
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.choose import Chosen, as_released
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.choose import Chosen, as_released
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
@@ -58,8 +58,8 @@ class Accepted:
 
 def plan(place: ClusterAccess, to: str, name: str) -> Result:
     """Choose what comes back, and show it. This only reads."""
-    asked = {"to": "" if to == moments.LATEST else to, "history": name}
-    wanted, cluster = moments.read(to or moments.LATEST, utc_now()), _cluster_if_any(place)
+    asked = {"to": "" if to == point_in_time.LATEST else to, "history": name}
+    wanted, cluster = point_in_time.read(to or point_in_time.LATEST, utc_now()), _cluster_if_any(place)
     store, noted = opened(place.given, place.progress), notes.read(cluster)
     if name:
         store.at(name)
@@ -70,14 +70,14 @@ def plan(place: ClusterAccess, to: str, name: str) -> Result:
         return Result(False, asdict(begun), f"finish the rebuild of {place.backend.environment}")
     saved = cache(lambda each: Saved(store.at(each)))
     empty = _had_no_data(place, noted, store)
-    catalog = choose.RecoveryCatalog([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
+    catalog = choose.RecoveryCatalog([each.name for each in store.chains()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
     source = choose.source(catalog, name, wanted)
     if source is None:
         place.progress("No data is absent. To return to earlier data, add -e to=... or -e history=NAME; for one service, use them with -e service=NAME")
         return Result(False)
-    state, to = saved(source.history).load(source.snapshot.id), wanted if isinstance(wanted, str) else moments.written(wanted)
+    state, to = saved(source.history).load(source.snapshot.id), wanted if isinstance(wanted, str) else point_in_time.written(wanted)
     made = Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty)
-    made = _with_parts(place, made, _returning(place, made, state, source.only))
+    made = _with_targets(place, made, _returning(place, made, state, source.only))
     if not empty:  # the services run, so a wrong moment must be known before they stop
         Rebuild(place, made).targets(False)
     for line in _described(place, made, source, state, catalog):
@@ -105,7 +105,7 @@ def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
         raise Unreachable(f"{error.message}\nSo it is unknown which data is lost. Bring the cluster back, or {remove}; then repeat this command.") from None
 
 
-def _returning(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> list[Part]:
+def _returning(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> list[BackupTarget]:
     parts = [part for part in state.parts if only is None or part.name in only]
     if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
         # RDS has outlived the cluster, and is newer than any backup.
@@ -113,7 +113,7 @@ def _returning(place: ClusterAccess, made: Plan, state: State, only: Sequence[st
     return parts
 
 
-def _with_parts(place: ClusterAccess, made: Plan, parts: Sequence[Part]) -> Plan:
+def _with_targets(place: ClusterAccess, made: Plan, parts: Sequence[BackupTarget]) -> Plan:
     server = [part for part in parts if part.kind == "postgres"]
     absent = server and (place.cluster is None or losses.lacks_server(place.cluster.client, server[0]))
     # An attempt with another moment may have left all or half of a server in a new cluster. Its databases are then swapped, too.
@@ -123,14 +123,14 @@ def _with_parts(place: ClusterAccess, made: Plan, parts: Sequence[Part]) -> Plan
 
 
 def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: State, catalog: choose.RecoveryCatalog) -> list[str]:
-    goal = "the last backup" if made.to == moments.LATEST else made.to
+    goal = "the last backup" if made.to == point_in_time.LATEST else made.to
     serving = history.current(state.revisions)
     lines = [f"From the backup chain {made.history} in {place.given.settings.store.location}:"]
     lines += [f"  {part.name} ({part.kind}) {f'returns to {goal}' if part.name in made.parts else 'stays as it is'}" for part in state.parts]
     if made.over:
         lines.append(f"  the secrets, the records and the CA return to {tell.when(source.snapshot.at)}")
         lines += [f"  {name} runs {each.label}" for name, each in versions(serving.manifests if serving else ()).items()]
-    lines.append("Changes after that backup are lost." if made.to == moments.LATEST else "Changes after that are lost.")
+    lines.append("Changes after that backup are lost." if made.to == point_in_time.LATEST else "Changes after that are lost.")
     if not made.fresh:
         lines.append("The services stop when the copies are checked, until their data is back.")
         lines.append("Data that exists now is kept as a copy, and today's secrets stay in the backup storage.")
@@ -165,7 +165,7 @@ class Rebuild:
         return self.place.cluster
 
     @property
-    def _swapped(self) -> list[Part]:
+    def _swapped(self) -> list[BackupTarget]:
         """The parts that come back beside the live data, as the roles declare them now."""
         now = {(part.kind, part.name): part for part in self.place.parts}
         return [now.get((part.kind, part.name), part) for part in self._state.parts if part.name in {*self.plan.parts} - {*self.plan.server}]
@@ -222,7 +222,7 @@ class Rebuild:
         # A shared cluster outlives its environments. And the log of the empty instance that replaces a lost one would be the newest of the history.
         anew = self.plan.fresh or any(part.kind == "rds" and not losses.exists(self.place, part) for part in self._swapped)
         if anew and remembered(self.place.given).history == self.plan.history:
-            self._store.begin_history()
+            self._store.begin_chain()
         client, namespace = self._cluster.client, self.place.backend.services_namespace
         migrations.forget(client, namespace)
         running = versions(history.standing(history.read(client, namespace, namespace)))
@@ -233,7 +233,7 @@ class Rebuild:
 
     def targets(self, strict: bool) -> dict[str, Any]:
         """Return the state to restore of each part. Without ``strict``, leave out the parts that have no backup at all."""
-        context, wanted = self.place.context(self._store), moments.read(self.plan.to, utc_now())
+        context, wanted = self.place.context(self._store), point_in_time.read(self.plan.to, utc_now())
         found = kept_of(self._swapped, context)
         if not (self.plan.fresh or any(self.plan.asked.values())):
             found = {part.name: losses.before(self._cluster.client, part, found[part.name]) for part in self._swapped}
@@ -241,17 +241,17 @@ class Rebuild:
         if unsaved and strict:
             again = self.place.command("restore", **self.plan.asked, start="empty")
             raise InvalidInput(f"the backup chain {self.plan.history} has no backup of {', '.join(unsaved)}\n  next:  {again}  # go on without that data")
-        return {name: moments.target(wanted, each, name) for name, each in found.items() if name not in unsaved}
+        return {name: point_in_time.target(wanted, each, name) for name, each in found.items() if name not in unsaved}
 
-    def _prepare(self, parts: Sequence[Part], accepted: Accepted) -> tuple[journal.Swap | None, list[str]]:
+    def _prepare(self, parts: Sequence[BackupTarget], accepted: Accepted) -> tuple[journal.Swap | None, list[str]]:
         """Make and check the copies. Return their swap, if any part has a backup, and warnings."""
         found = self.targets(not accepted.empty) if parts else {}
         warnings = [f"{part.name} has no backup, and is left as it is" for part in parts if part.name not in found]
         if not (saved := [part for part in parts if part.name in found]):
             return None, warnings
         action = f"bring back {', '.join(part.name for part in saved)} from the backup chain {self.plan.history}"
-        request = bring.Request("", self.plan.asked["to"], history=self.plan.asked["history"])
-        return bring.prepare(self._swaps, request, bring.Plan(saved, action, found, []), accepted.damaged), warnings
+        request = side_by_side.Request("", self.plan.asked["to"], history=self.plan.asked["history"])
+        return side_by_side.prepare(self._swaps, request, side_by_side.Plan(saved, action, found, []), accepted.damaged), warnings
 
     def data(self, accepted: Accepted) -> Result:
         """Swap the copies in, and restore the parts that had none yet. Their services do not run."""

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import notes
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import save as parts
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import images, live, losses
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.cluster_access import ClusterAccess
@@ -19,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.st
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.saved import Saved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import moving
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store, found, remembered
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -91,7 +91,7 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
     if _has_nothing(place, cluster, store, noted):
         return Result()
     intact = [part for part in place.parts if with_parts and now[part.name] and part.name not in lost]
-    points = _save_parts(place, cluster, store, intact, with_parts, check_mode)
+    points = _save_targets(place, cluster, store, intact, with_parts, check_mode)
     done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
     if not check_mode:
         warnings += moving.catch_up(store, place.parts)
@@ -103,7 +103,7 @@ def _has_nothing(place: ClusterAccess, cluster: documents.Store, store: Store, n
     """Before its roles have run, and after a teardown has begun, nothing may take the place of an earlier state."""
     if not losses.is_empty(place, noted):
         return False
-    return len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")
+    return len(store.chains()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")
 
 
 def _after_save(noted: notes.Notes, current: str, now: Mapping[str, str], lost: Sequence[str]) -> notes.Notes:
@@ -112,11 +112,11 @@ def _after_save(noted: notes.Notes, current: str, now: Mapping[str, str], lost: 
     return replace(noted, history=noted.history if lost else current, holders=holders)
 
 
-def _save_parts(
+def _save_targets(
     place: ClusterAccess,
     cluster: documents.Store,
     store: Store,
-    intact: Sequence[Part],
+    intact: Sequence[BackupTarget],
     name: str,
     check_mode: bool,
 ) -> list[str]:

@@ -14,12 +14,12 @@ from functools import cached_property
 from itertools import filterfalse
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import in_turn, listed
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.contents import State
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import health
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import in_turn, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotFound
@@ -187,11 +187,11 @@ def expired(snapshots: Sequence[Snapshot], limit: datetime) -> list[Snapshot]:
     return [each for each in snapshots if each.at < limit][:-1]
 
 
-def holding(snapshots: Sequence[Snapshot], wanted: moments.RecoveryTarget) -> Snapshot | None:
+def holding(snapshots: Sequence[Snapshot], wanted: point_in_time.RecoveryTarget) -> Snapshot | None:
     """Return the state that held at a moment, or that was saved with a point."""
     if isinstance(wanted, datetime):
         return next((each for each in reversed(snapshots) if each.at <= wanted), None)
-    return next((each for each in reversed(snapshots) if wanted in (moments.LATEST, each.point)), None)
+    return next((each for each in reversed(snapshots) if wanted in (point_in_time.LATEST, each.point)), None)
 
 
 def newest(store: Store) -> State:

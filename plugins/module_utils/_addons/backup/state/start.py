@@ -129,7 +129,7 @@ def _newest(place: ClusterAccess) -> tuple[str, list[str], str]:
     where, memory = object_storage.of(given, place.progress), stores.remembered(given)
     if stores.label_of(given, where, stores.Memory()) is None:
         return "", [], ""
-    closed = [stores.Store(given, where, "", each.name, place.progress) for each in reversed(stores.histories(where))]
+    closed = [stores.Store(given, where, "", each.name, place.progress) for each in reversed(stores.chains(where))]
     # A history without a state is that of a first run or a rebuild that did not end.
     filled = [each for each in closed if where.names(f"{each.path(REPOSITORY)}/snapshots")]
     filled = filled or [each for each in closed if each.history != memory.history and each.repositories()]
@@ -158,7 +158,7 @@ def _begin(place: ClusterAccess, noted: Notes, absent: Sequence[Absent], in_use:
     """Leave the history that has the lost data, so that nothing expires it. A cluster without one gets it from the role ``backup``."""
     assert place.cluster is not None
     if in_use:
-        stores.opened(place.given, place.progress).begin_history()
+        stores.opened(place.given, place.progress).begin_chain()
     lost = [name for each in absent for name in each.lost]
     if lost:
         noted = replace(noted, earlier=noted.history, emptied=lost)

@@ -7,8 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Changed, Kept, Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Objectives
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Changed, Kept
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span, covered
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
@@ -42,7 +42,7 @@ def backup(kept: Kept, objectives: Objectives, began: datetime, now: datetime, n
     return Verdict.BAD, f"{said}; the limit is {duration(limit)}; run `backup.yml`"
 
 
-def proven(judged: Judged, part: Part, kept: Kept) -> Judged:
+def proven(judged: Judged, part: BackupTarget, kept: Kept) -> Judged:
     """Name the files that changed while the newest point was saved. Only the inventory can accept them."""
     (verdict, said), changed = judged, kept.points[-1].changed if kept.points else Changed()
     if doubt := part.doubt(changed):

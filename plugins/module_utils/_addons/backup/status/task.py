@@ -12,9 +12,9 @@ from threading import Thread
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import BackupContext, Kept, Kind, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import NAME, Folder, Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.status import judge
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Kept, Kind, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError, Unreachable
@@ -66,7 +66,7 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
 
 
 def _began(context: BackupContext) -> datetime:
-    for history in context.store.histories():
+    for history in context.store.chains():
         if history.name == context.store.history:
             began: datetime = history.began
             return began
@@ -85,7 +85,7 @@ def _parts(context: BackupContext, objectives: Objectives, began: datetime, nigh
         yield from (_finding(part.name, _BACKUP, each) for part, each in zip(parts, judged, strict=True))
 
 
-def _in_time(kind: Kind, parts: Sequence[Part]) -> list[Kept]:
+def _in_time(kind: Kind, parts: Sequence[BackupTarget]) -> list[Kept]:
     """Ask a kind, but not as patiently as a restore does: people look at the status just when a server or the store hangs."""
     answer: Future[list[Kept]] = Future()
 

@@ -281,10 +281,10 @@ def _put_key(made: Store, where: Folder, kept: People, check_mode: bool) -> tupl
 
 
 def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
-    own = memory.history_in(made.place, made.id)
+    own = memory.chain_in(made.place, made.id)
     name = "" if wanted == "new" else wanted or own
     if not name:
-        return replace(made, history="new") if check_mode else made.begin_history(), ["begin a backup chain"]
+        return replace(made, history="new") if check_mode else made.begin_chain(), ["begin a backup chain"]
     where = made.given.settings.store
     # Other checkouts find a store by its relative path, so the note must have that, too.
     has_path = not (isinstance(where, Folder) and where.relative) or memory.is_for(where)
@@ -311,5 +311,5 @@ def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) ->
     if memory.location and (memory.location, memory.id) != (made.location, made.id):
         other = "" if memory.id == made.id else ", which has none of those backups"
         yield f"this cluster has saved to {printable(memory.location)} until now, and goes on in {made.location}{other}"
-    if memory.id == made.id and memory.history != made.history and not memory.history_in(made.place, made.id):
+    if memory.id == made.id and memory.history != made.history and not memory.chain_in(made.place, made.id):
         yield f"the backup storage {made.location} lacks the backup chain {printable(memory.history)} with this cluster's backups: it may be an older copy"

@@ -10,11 +10,11 @@ from dataclasses import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Bucket, Folder
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import folder, object_storage
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.object_storage import ObjectStorage
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store, cluster, remember, remembered
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD
@@ -26,7 +26,7 @@ _FILE = re.compile(r"[0-9A-F]{24}.*(?<!\.tmp)|[0-9A-F]{8}\.history|\d+_\d+_\d+_\
 _FOLDER = re.compile(r"archive|points|main|\d+-\d+|[0-9A-F]{16}")
 
 
-def catch_up(store: Store, parts: Iterable[Part]) -> list[str]:
+def catch_up(store: Store, parts: Iterable[BackupTarget]) -> list[str]:
     """Copy the segments and points that only the earlier place has. Return warnings."""
     namespace = next((part.namespace for part in parts if part.kind == "postgres"), "")
     memory, client = remembered(store.given), cluster(store.given)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import folder, health, object_storage
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.store import Store
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
@@ -87,7 +87,7 @@ class Restic:
         if re.search(r"Ignoring|failed to load|could not load", done.stderr):
             step = f"Run `backup.yml`, which moves a damaged file of the folder snapshots to {_ASIDE}; or do that by hand"
             raise self.error(1, f"{done.stderr}\n{step}")
-        return list(answers.parsed(done.stdout, "restic") or ())
+        return list(availability.parsed(done.stdout, "restic") or ())
 
     def fault(self, number: int = health.ALL) -> str:
         """Read the repository, or a slice of it. Data that a job expires meanwhile looks lost, but only once."""

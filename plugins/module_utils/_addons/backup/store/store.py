@@ -65,7 +65,7 @@ class Memory:
     relative: str = ""
     left: str = ""
 
-    def history_in(self, place: object_storage.ObjectStorage, store_id: str) -> str:
+    def chain_in(self, place: object_storage.ObjectStorage, store_id: str) -> str:
         """Return the cluster's history if this store has it, else an empty text."""
         return self.history if self.id == store_id and self.history in place.names(HISTORIES) else ""
 
@@ -75,7 +75,7 @@ class Memory:
 
 
 @dataclass(frozen=True)
-class History:
+class BackupChain:
     name: str
     began: datetime
 
@@ -98,11 +98,11 @@ class Store:
     def location(self) -> str:
         return self.given.settings.store.location
 
-    def histories(self) -> list[History]:
-        return histories(self.place)
+    def chains(self) -> list[BackupChain]:
+        return chains(self.place)
 
     def at(self, name: str) -> Store:
-        known = [each.name for each in self.histories()]
+        known = [each.name for each in self.chains()]
         if name not in known:
             raise NotFound(f"the backup storage {self.location} has no backup chain {printable(name)!r}; it has: {', '.join(known) or 'none'}")
         return replace(self, history=name)
@@ -126,9 +126,9 @@ class Store:
     def check_room(self, size: int = 0) -> None:
         check_room(self.place, size)
 
-    def begin_history(self, now: datetime | None = None) -> Store:
+    def begin_chain(self, now: datetime | None = None) -> Store:
         """Let the cluster write to a new history from now on. Its name sorts last, even if this machine's clock is behind."""
-        began = max([(now or utc_now()).astimezone(UTC), *(each.began + timedelta(seconds=1) for each in self.histories())])
+        began = max([(now or utc_now()).astimezone(UTC), *(each.began + timedelta(seconds=1) for each in self.chains())])
         name = f"{began.strftime(_BEGAN)}-{secrets.token_hex(2)}"
         self.place.write(f"{HISTORIES}/{name}/{_NOTE}", Label(self.given.environment, self.id).to_json(began=stamp(began)))
         return self.adopt(name)
@@ -169,7 +169,7 @@ def found(given: Given, progress: Progress) -> Store | None:
     label = label_of(given, place, memory)
     if label is None:
         return None
-    history = memory.history_in(place, label.id)
+    history = memory.chain_in(place, label.id)
     return Store(given, place, password(given, place, label, progress), history, progress)
 
 
@@ -196,9 +196,9 @@ def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
     return at(theirs if has_it(theirs) or not (new_store or has_it(own)) else own), memory
 
 
-def histories(place: object_storage.ObjectStorage) -> list[History]:
+def chains(place: object_storage.ObjectStorage) -> list[BackupChain]:
     """Return the histories, the oldest first. This needs no key."""
-    return [History(name, datetime.strptime(name[:15], _BEGAN).replace(tzinfo=UTC)) for name in place.names(HISTORIES) if _HISTORY.fullmatch(name)]
+    return [BackupChain(name, datetime.strptime(name[:15], _BEGAN).replace(tzinfo=UTC)) for name in place.names(HISTORIES) if _HISTORY.fullmatch(name)]
 
 
 def label_of(given: Given, place: object_storage.ObjectStorage, memory: Memory) -> Label | None:
@@ -206,7 +206,7 @@ def label_of(given: Given, place: object_storage.ObjectStorage, memory: Memory) 
     location = given.settings.store.location
     own = place.read(LABEL)
     label = _label(own, location)
-    older = [] if label else histories(place)
+    older = [] if label else chains(place)
     label = label or next(filter(None, (_label(place.read(f"{HISTORIES}/{each.name}/{_NOTE}"), location) for each in reversed(older))), None)
     if label is None and (own is not None or older):
         raise Conflict(f"{LABEL} of the backup storage {location} is missing or damaged: put it back from a copy, or name another place in {NAME}.store")

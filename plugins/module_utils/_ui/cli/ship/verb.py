@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed, listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.checkout import Listed, listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Route

@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed, listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.checkout import Listed, listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.monitoring_files import FOLDER
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore, source
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.context import Context

@@ -11,9 +11,9 @@ from threading import Event
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Changed, Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.status import judge, task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Changed, Kept, Point
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from support.prod import running_prod
 
@@ -46,7 +46,7 @@ def test_a_part_is_judged_by_its_newest_state(kept: Kept, days: int, verdict: st
 @pytest.mark.parametrize(("accepted", "verdict"), [([], "unknown"), (["*.db"], "good")])
 def test_files_that_changed_during_the_newest_save_are_named(accepted, verdict):
     kept = Kept([Point("uploads", NOW, changed=Changed(1, ("shop.db",)))])
-    part = Part("uploads", "volume", declared={"may_change": accepted})
+    part = BackupTarget("uploads", "volume", declared={"may_change": accepted})
     found, reason = judge.proven(judge.backup(kept, GOALS, NOW - DAY, NOW), part, kept)
     assert (found, "1 file that changed during the save (shop.db)" in reason) == (verdict, True)
 
@@ -74,7 +74,7 @@ def test_a_lost_store_is_unknown_and_hides_no_failed_drill(tmp_path: Path) -> No
 def test_a_kind_that_hangs_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
     ends = Event()
     monkeypatch.setattr(task, "SECONDS", 0)
-    monkeypatch.setattr(task, "by_kind", lambda *_: [(Mock(kept=lambda *_, **__: ends.wait()), [Part("uploads", "volume")])])
+    monkeypatch.setattr(task, "by_kind", lambda *_: [(Mock(kept=lambda *_, **__: ends.wait()), [BackupTarget("uploads", "volume")])])
     [found] = task._parts(Mock(results={}), GOALS, NOW)
     ends.set()
     assert (found.subject, found.verdict) == ("uploads", "unknown")

@@ -16,8 +16,8 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Point
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import mark, recovery, server
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Point
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, Conflict, NotFound
 from support import pgbackrest, postgres
 from support.pgbackrest import Machine, until

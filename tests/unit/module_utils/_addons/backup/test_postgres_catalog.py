@@ -11,9 +11,9 @@ from datetime import UTC, datetime
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import LABEL
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import catalog, pods
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.access import Access
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import LABEL
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.staging import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier

@@ -32,7 +32,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
 @pytest.mark.slow  # the first run downloads age
 def test_the_key_opens_the_store(site: Site) -> None:
     opened = site.opened()
-    assert (opened.id, [each.name for each in opened.histories()]) == ("b83add4a6eb361fa", ["20261226-154515-e988"])
+    assert (opened.id, [each.name for each in opened.chains()]) == ("b83add4a6eb361fa", ["20261226-154515-e988"])
     assert opened.password_of("state") == "9883f9dfee74a127d0186c1571c34c87840c4251b0ee86a59dd17fdebfca7661"
 
 

@@ -72,7 +72,7 @@ def test_the_ranges_have_exactly_the_moments_that_a_recovery_reaches(seed):
     assert bool(kept.lost) or not unreached
     sound = [each for each in life.backups if each.label not in lost and life.restores(int(each.label[1:]), each)]
     assert [point.id for point in kept.points] == [each.label for each in sound]
-    assert all(any(first <= each <= last for first, last in kept.ranges) for each in log.old_moments())
+    assert all(any(first <= each <= last for first, last in kept.ranges) for each in log.old_times())
 
 
 def test_the_times_of_a_copied_store_promise_nothing():

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import is_companion
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from support import generated, kube_api, own_manifests, pulling, score

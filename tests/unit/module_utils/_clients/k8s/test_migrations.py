@@ -10,7 +10,7 @@ import random
 from unittest import mock
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import parts
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import targets
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import services as drill
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres import task as recover
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import save
@@ -43,7 +43,7 @@ resources:
 """
 PLAIN = SCORE.replace(", files: [migrations]", "")
 MORE_MEMORY = {"resources": {"requests": {"memory": "768Mi"}, "limits": {"memory": "768Mi"}}}
-PARTS = parts.declared({"some": {"backups": [{"name": "hello-db", "kind": "postgres", "service": "hello", "resource": "db"}]}})
+PARTS = targets.declared({"some": {"backups": [{"name": "hello-db", "kind": "postgres", "service": "hello", "resource": "db"}]}})
 TELEMETRY = {"endpoint": "http://otel:4318", "port": 4318, "namespace": "observability", "pod_labels": {"app": "otel"}}
 
 

@@ -9,7 +9,7 @@ import random
 from dataclasses import replace
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import harms
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import breaking_changes
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.databases import contents_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import edits, postgres
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.changes import BREAKS, HARMLESS, LOSES, compare, retyped
@@ -86,8 +86,8 @@ def judged(new, start, migration):
     before = contents_of(prod)
     prod.run(migration)
     after = contents_of(prod, before.catalog)
-    assert list(harms.gaps(before, after)) == []
-    found = harms.of_database("db", before, after)
+    assert list(breaking_changes.gaps(before, after)) == []
+    found = breaking_changes.of_database("db", before, after)
     return planned, {harm.name.removeprefix("loses:db/"): harm.text for harm in found if harm.name.startswith("loses")}
 
 
@@ -198,8 +198,8 @@ def test_a_column_that_requests_write_is_not_judged_by_its_checksum(new):
     before = contents_of(database)
     database.run(visit + retyping(database, "x", "bigint"))
     after = contents_of(database, before.catalog, lambda: database.run(visit))
-    assert harms.of_database("db", before, after) == []
-    assert list(harms.gaps(before, after)) == ["whether the values of t.x have survived the new type"]
+    assert breaking_changes.of_database("db", before, after) == []
+    assert list(breaking_changes.gaps(before, after)) == ["whether the values of t.x have survived the new type"]
 
 
 USERS = """CREATE TABLE teams (id integer PRIMARY KEY);

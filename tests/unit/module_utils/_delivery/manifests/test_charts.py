@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
 from support import score
 from support.own_manifests import chart, check, deployment, pod, put, refusal, render, repository, thing, with_annotation

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import services, twins
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import sandbox_pods, services
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import arrange, flux
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.pullers import Puller
@@ -107,9 +107,9 @@ def test_the_drill_starts_the_database_on_the_copy_of_its_claim(client, tmp_path
     assert {"db", "db-0.db", "db-0.db.hello.svc.cluster.local"} <= set(server.hosts(short=False))
     assert "front" in released.services[0].hosts(short=True)
     fence = {"spec": {"containers": [{"image": "tools"}]}, "status": {"podIP": "10.0.0.9"}}
-    twin = twins.pod(server, {"data-db-0": "copy"}, {}, fence, 60)
+    twin = sandbox_pods.pod(server, {"data-db-0": "copy"}, {}, fence, 60)
     assert {"name": "data", "persistentVolumeClaim": {"claimName": "copy"}} in twin["spec"]["volumes"]
-    for each in (twin, twins.service(server)):
+    for each in (twin, sandbox_pods.service(server)):
         apply(client, Request(each["kind"].lower(), "drill", (each,), wait=False), lambda _: None)
 
 

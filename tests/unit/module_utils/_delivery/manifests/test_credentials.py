@@ -10,7 +10,7 @@ import re
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from support.own_manifests import check, deployment, pod, refusal, render, service, thing
 
 VALUE = "xK3vQ9mZ2rT7wB5n"

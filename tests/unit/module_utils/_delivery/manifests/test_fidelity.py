@@ -12,7 +12,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
 from support.own_manifests import chart, claim, deployment, put, render, service, thing

@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.checkout import listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import Info, gather
 from support.score import POSTGRES, render, write

@@ -8,7 +8,7 @@ from functools import partial
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.checkout import listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
 

@@ -12,7 +12,7 @@ from functools import partial
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import referrers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import pins
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import pins
 from ansible_collections.slipway.platform.plugins.module_utils._images.registry import storage
 from support.distribution import Folder, Served
 

@@ -143,17 +143,18 @@ def test_nodes_stay_once_they_were_ready_or_have_volumes(world, seed):
 
 STAND_INS = """
 from dataclasses import replace
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import cluster, node_image, trial
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import cluster, node_image
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import first_start
 
 def ensure(request, _progress):
-    is_ours = trial.has_failed(request.cluster, "upstream")
+    is_ours = first_start.has_failed(request.cluster, "upstream")
     image, origin = ("ours", "packages") if is_ours else ("upstream", "pulled")
     return node_image.Result(image, origin, "/kind", "/kubectl", has_fallback=not is_ours)
 
 def converge(request, _progress):
     if request.has_fallback:
-        trial.begin(request.cluster.state, request.cluster.image)
-        trial.fail(request.cluster.state)
+        first_start.begin(request.cluster.state, request.cluster.image)
+        first_start.fail(request.cluster.state)
     plan = cluster._by_the_record(request)
     return replace(plan, image_failed=request.has_fallback, kubernetes_version=request.cluster.image)
 

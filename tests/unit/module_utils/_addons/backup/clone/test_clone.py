@@ -14,12 +14,17 @@ from contextlib import nullcontext
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone import plan
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import carry
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from support.tree import CHECKOUT
 
-PARTS = [Part("shop-db", "postgres"), Part("shop-files", "volume"), Part("shop-queue", "redis"), Part("shop-cache", "", dispensable="a cache")]
+PARTS = [
+    BackupTarget("shop-db", "postgres"),
+    BackupTarget("shop-files", "volume"),
+    BackupTarget("shop-queue", "redis"),
+    BackupTarget("shop-cache", "", dispensable="a cache"),
+]
 
 
 @pytest.mark.parametrize(
@@ -55,7 +60,7 @@ def test_a_doubtful_mask_is_refused(tmp_path, settings, said):
 @pytest.mark.parametrize("kind", ["postgres", "rds", "mysql", "volume", "bucket"])
 @pytest.mark.parametrize("has_backups", [False, True])
 def test_no_data_arrives_unmasked_unless_the_inventory_names_it(kind, has_backups):
-    part = Part("shop-new", kind)
+    part = BackupTarget("shop-new", kind)
     bare, masked = [plan.Step(part, part, "")], [plan.Step(part, part, "script")]
     with pytest.raises(SlipwayError, match=r"no mask.*unmasked: \[shop-new\]"):
         plan.check_exposure(bare, ["shop-db"], has_backups)
@@ -68,7 +73,7 @@ def test_no_data_arrives_unmasked_unless_the_inventory_names_it(kind, has_backup
 
 
 def test_each_part_is_copied_or_named():
-    steps, lines = plan.steps(PARTS, [Part("shop-db", "rds"), PARTS[1], Part("shop-queue", "mysql")], {"shop-db": "x"}, ["shop-files"])
+    steps, lines = plan.steps(PARTS, [BackupTarget("shop-db", "rds"), PARTS[1], BackupTarget("shop-queue", "mysql")], {"shop-db": "x"}, ["shop-files"])
     assert plan.action("prod", steps) == "replace all data of shop-db (masked) with that of prod"
     assert [line.split()[0] for line in lines] == ["shop-files", "shop-queue"]
 

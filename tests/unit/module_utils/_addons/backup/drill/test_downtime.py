@@ -11,8 +11,8 @@ from unittest import mock
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import candidate_trial, planned
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.downtime import Downtime, Spells
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twin_pages import Heard, TwinAsker
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.twins import Original
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pages import ProbeResult, SandboxProber
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import Original
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.locks import Barred
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import visiting
@@ -68,7 +68,7 @@ def test_the_running_version_is_asked_while_the_migration_runs(phase, gaps):
 
     trial._run_to_its_end = migrate
     findings = candidate_trial.Findings("news", [mock.Mock(services=["news"])])
-    trial._run_watched(findings, {}, planned.Migration(twin, 60), {"news": Heard()})
+    trial._run_watched(findings, {}, planned.Migration(twin, 60), {"news": ProbeResult()})
     assert (findings.gaps, bool(findings.downtime.failures)) == (gaps, not gaps)
 
 
@@ -76,9 +76,9 @@ def test_a_linked_page_that_begins_to_fail_is_heard(monkeypatch):
     html = {"Content-Type": "text/html"}
     pages = {"/": (200, b'<a href="/articles">Articles</a>', html), "/articles": (200, b"<h1>Pears</h1>", html)}
     with site.in_a_pod(monkeypatch) as (asker, server):
-        monkeypatch.setattr(TwinAsker, "_asking", lambda *_: (asker, [site.REQUEST]))
-        server.site, twin = site.Site(pages), TwinAsker(None, None, (), print)
-        before = Heard(survey=visiting.visit(asker, "shop", [site.REQUEST], follow_links=True))
+        monkeypatch.setattr(SandboxProber, "_asking", lambda *_: (asker, [site.REQUEST]))
+        server.site, twin = site.Site(pages), SandboxProber(None, None, (), print)
+        before = ProbeResult(survey=visiting.visit(asker, "shop", [site.REQUEST], follow_links=True))
         fails = twin.watcher("shop", before)
         assert not fails()
         server.site = site.Site(pages | {"/articles": (500, b"no such column", html)})

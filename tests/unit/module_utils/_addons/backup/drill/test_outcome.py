@@ -12,11 +12,11 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.data import Data
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.outcome import Measured, Outcome, compared, shared_fate
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Changed, Copy, Item, Kept, Part, Point, Survey
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Bucket, Folder, Objectives
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Changed, Copy, Item, Kept, Point, Survey
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, NotReady, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
@@ -96,7 +96,7 @@ def drilled(*kinds: Server, **declared) -> Outcome:
     with ExitStack() as made:
         data = Data(outcome, "drill", Ticker(lambda _: None), made)
         for number, kind in enumerate(kinds):
-            parts = [Measured(Part(f"{name}{number}", "postgres", declared=declared)) for name in "ab"]
+            parts = [Measured(BackupTarget(f"{name}{number}", "postgres", declared=declared)) for name in "ab"]
             outcome.parts += parts
             data.prove(kind, parts)
             data.read_older_backups()
@@ -124,7 +124,7 @@ def test_a_failed_step_fails_the_drill_hides_no_other_part_and_leaves_no_copy(st
 
 
 SILENCES = [
-    answers.lost("pgBackRest", ""),
+    availability.lost("pgBackRest", ""),
     Unreachable("pgbackrest: it did not end within 300 s"),
     NotReady("not ready in time", expired=True),
     *(CommandFailed(f"it ended with {status}", status=status) for status in (137, 143, -9, None)),

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import planned, sandbox, services, twins
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill import planned, sandbox, sandbox_pods, services
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.outcome import Outcome
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.task import Drill, searched
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.trial_outcome import TrialOutcome
@@ -75,11 +75,11 @@ def test_a_twin_refers_to_nothing_live(api, client, golden):
     names = {each["metadata"]["name"] for each in manifests if each["kind"] == "Deployment"}
     released = services.read(client, "hello", names, ())
     assert released.services
-    copied = {twins.settings(each, {})["metadata"]["name"] for each in released.settings.values()}
+    copied = {sandbox_pods.settings(each, {})["metadata"]["name"] for each in released.settings.values()}
     for each in released.services:
         before = json.dumps(each.spec)
-        spec = twins.pod(each, dict.fromkeys(sorted(each.claims)[:1], "copy"), {"db.live": "10.0.0.1"}, FENCE, 60)["spec"]
-        twin = twins.Original("drill", each.name, spec)
+        spec = sandbox_pods.pod(each, dict.fromkeys(sorted(each.claims)[:1], "copy"), {"db.live": "10.0.0.1"}, FENCE, 60)["spec"]
+        twin = sandbox_pods.Original("drill", each.name, spec)
         assert ({name for _, name in twin.reads} - copied, twin.claims - {"copy"}, violations(spec)) == (set(), set(), [])
         assert spec["initContainers"][0]["name"] == "slipway-closed"
         assert "serviceAccountName" not in spec
@@ -102,11 +102,11 @@ def test_a_candidate_has_the_plans_objects_and_refers_to_nothing_live(api, clien
     candidates = planned.Candidates("plan", {name: "digest"}, definitions, ())
     coming = planned.read(client, "hello", candidates, ())
     pods = [*coming.released.services, coming.migrations[name].pod]
-    copied = {twins.settings(each, {})["metadata"]["name"] for each in coming.released.settings.values()}
+    copied = {sandbox_pods.settings(each, {})["metadata"]["name"] for each in coming.released.settings.values()}
     assert name in [each.name for each in pods]
     for each in pods:
-        spec = twins.pod(each, {}, {}, FENCE, 60)["spec"]
-        twin = twins.Original("drill", each.name, spec)
+        spec = sandbox_pods.pod(each, {}, {}, FENCE, 60)["spec"]
+        twin = sandbox_pods.Original("drill", each.name, spec)
         assert ({name for _, name in twin.reads} - copied, twin.claims, violations(spec)) == (set(), set(), [])
         assert (spec["containers"][0]["image"], spec["dnsPolicy"]) == ("candidate", "None")
         assert "slipway-migrate" not in [first["name"] for first in spec["initContainers"]]
@@ -234,8 +234,8 @@ def test_only_the_namespace_of_a_lost_drill_is_deleted(api, client, labels, sile
 @pytest.mark.parametrize(
     ("container", "message", "advised"),
     [
-        (twins.CLOSED, "the cluster ignores network policies", "slipway_backups.drill.skip_start"),
-        (twins.CLOSED, "the pods of the drill can't reach each other", "network plugin"),
+        (sandbox_pods.CLOSED, "the cluster ignores network policies", "slipway_backups.drill.skip_start"),
+        (sandbox_pods.CLOSED, "the pods of the drill can't reach each other", "network plugin"),
         ("prepare", "no such table", "run the image alone"),
     ],
 )
@@ -249,10 +249,10 @@ def test_only_a_program_of_the_service_is_blamed_on_its_image(api, client, resta
     namespace(api, "drill")
     api.on_write = fail
     spec = {"containers": [{"name": "shop", "image": "shop"}], "initContainers": [{"name": "prepare", "image": "shop"}]}
-    twin = twins.pod(twins.Original("hello", "shop", spec | {"restartPolicy": restart_policy}), {}, {}, FENCE, 60)
+    twin = sandbox_pods.pod(sandbox_pods.Original("hello", "shop", spec | {"restartPolicy": restart_policy}), {}, {}, FENCE, 60)
     with pytest.raises(NotReady) as raised:
         sandbox.Sandbox(client, "drill", lambda _: None).run([twin], 0.3)
     cause, _, advice = raised.value.message.partition("next:")
     assert message in cause
     assert advised in advice
-    assert ("image" in advice) == (container != twins.CLOSED)
+    assert ("image" in advice) == (container != sandbox_pods.CLOSED)

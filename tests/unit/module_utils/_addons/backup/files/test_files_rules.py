@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import settings
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files import claims, manifests, task
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import listing, mysql, points
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part, declared
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
 from support.pod_security import violations
 from support.tree import CORE
@@ -199,7 +199,7 @@ ROLES = {
 }
 
 
-def parts_with(cluster: Any, *wishes: dict[str, Any], earlier: Any = ()) -> tuple[list[Part], list[str]]:
+def parts_with(cluster: Any, *wishes: dict[str, Any], earlier: Any = ()) -> tuple[list[BackupTarget], list[str]]:
     read = settings.read({"claims": list(wishes)}, "local", Path("/"))
     entries, warnings = task._entries(cluster, read.claims, ROLES | {"backup": {"backups": earlier}})
     return declared(ROLES | {"backup": {"backups": entries}}), warnings
@@ -222,7 +222,7 @@ def test_users_add_claims_and_overrule_the_roles() -> None:
 
 
 def test_the_claims_of_charts_are_saved_unless_they_are_dispensable() -> None:
-    def parts(cluster: Any, earlier: Any = ()) -> tuple[list[Part], list[str]]:
+    def parts(cluster: Any, earlier: Any = ()) -> tuple[list[BackupTarget], list[str]]:
         wishes = [settings.Claim("charts", "cache*", dispensable="a cache"), settings.Claim("charts", "logs", may_change=("*",))]
         entries, warnings = task._entries(cluster, wishes, ROLES | {"backup": {"backups": earlier}}, ["charts", "amqp"])
         return [part for part in declared(ROLES | {"backup": {"backups": entries}}) if not part.dispensable], warnings

@@ -9,11 +9,11 @@ import json
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import parts
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import targets
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Copy, Item, Kept, Point
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.rds.kind import Rds
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import save, services, task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Copy, Item, Kept, Point
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -106,7 +106,7 @@ class World:
 def world(tmp_path, monkeypatch):
     with kube_api.running() as api:
         made = World(api, tmp_path)
-        monkeypatch.setattr(parts, "kind_of", lambda name, site: made)
+        monkeypatch.setattr(targets, "kind_of", lambda name, site: made)
         monkeypatch.setattr(task, "context_of", lambda option, progress, with_store=True: context_of(option, progress, False))
         monkeypatch.setattr(services.Services, "wait", lambda self, workloads: None)
         yield made
@@ -221,7 +221,7 @@ def test_only_a_pending_migration_gets_a_point_and_only_for_data_that_it_reaches
 
     first = (manifest("Deployment", "shop", "shop-db", "shop-cache"), manifest("Job", "migrate-1", "shop-db", "shop-cache"))
     second = (first[0], manifest("Job", "migrate-2", "shop-db", "shop-cache", "blog-db"))
-    known, one = parts.declared({"some": {"backups": PARTS}}), [Revision(1, "deployed", "", first, created="2020-01-05T00:00:00Z")]
+    known, one = targets.declared({"some": {"backups": PARTS}}), [Revision(1, "deployed", "", first, created="2020-01-05T00:00:00Z")]
     assert save.migrating(one, second, known) == {"shop": known[:1]}
     assert save.migrating(one, first, known) == save.migrating([], first, known) == {}
 
@@ -264,6 +264,6 @@ def test_the_old_data_of_a_load_returns_like_that_of_a_restore(world):
 def test_a_teardown_dumps_rds_although_its_wal_would_do_for_a_release(monkeypatch):
     monkeypatch.setattr(Rds, "_dump", lambda self, part, name: Point(part.name, MONDAY, name, "a dump"))
     results = {"postgres": {"instance_arn": "arn:db:shop", "psql": {"namespace": "postgres"}}}
-    context = parts.BackupContext("prod", None, results, None, print)
-    [point] = save.save(context, [parts.Part("shop-db", "rds")], "teardown", quick=True, last=True)
+    context = targets.BackupContext("prod", None, results, None, print)
+    [point] = save.save(context, [targets.BackupTarget("shop-db", "rds")], "teardown", quick=True, last=True)
     assert point.id == "a dump"

@@ -8,16 +8,16 @@ import random
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import parts
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import targets
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.context import context_of
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import (
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import task, version
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import (
+    BackupTarget,
     Copy,
     Item,
     Kept,
-    Part,
     Point,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import task, version
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -29,7 +29,7 @@ from support import kube_api, score
 from support.rollout import SCORE, Town
 
 MONDAY = datetime(2020, 1, 6, tzinfo=UTC)
-DATABASE, FILES = Part("shop-db", "postgres", services=("shop",)), Part("files", "volume", services=("shop", "blog"))
+DATABASE, FILES = BackupTarget("shop-db", "postgres", services=("shop",)), BackupTarget("files", "volume", services=("shop", "blog"))
 POINT = "migration-after-1-20200106-000000"
 
 
@@ -155,7 +155,7 @@ class Shop(Town):
 def test_the_later_version_is_gone_before_the_data_returns(tmp_path, monkeypatch):
     with kube_api.running() as api:
         shop, said = Shop(api, tmp_path), []
-        monkeypatch.setattr(parts, "kind_of", lambda name, site: shop)
+        monkeypatch.setattr(targets, "kind_of", lambda name, site: shop)
         monkeypatch.setattr(
             task,
             "context_of",

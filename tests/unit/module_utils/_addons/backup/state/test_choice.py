@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import point_in_time
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.notes import SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.choose import RecoveryCatalog, source
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.saved import Snapshot, expired, holding
@@ -27,7 +27,7 @@ def states(history: str) -> list[Snapshot]:
     return [Snapshot(f"s{each}", "state", day(each), "", "launch" if each == 2 else "") for each in DAYS[history]]
 
 
-def chosen(current: str = "", history: str = "", to: moments.RecoveryTarget = moments.LATEST, lost: Any = (), **notes: Any) -> Any:
+def chosen(current: str = "", history: str = "", to: point_in_time.RecoveryTarget = point_in_time.LATEST, lost: Any = (), **notes: Any) -> Any:
     found = source(RecoveryCatalog(list(DAYS), current, states, Notes(current, **notes), current in ("", "h3"), lost), history, to)
     return found and (found.history, found.snapshot.id, found.only, found.over)
 

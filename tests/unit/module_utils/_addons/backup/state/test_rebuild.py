@@ -16,11 +16,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import notes
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import cluster_access, live, losses, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access, ensure, store
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Kept, Point
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -227,7 +227,7 @@ def test_a_copy_that_fails_stops_no_service_and_begins_no_rebuild(shop: Shop, mo
     shop.fill("password")
     shop.run("backup_state", point="monday")
     monkeypatch.setattr(task.rebuild, "kept_of", lambda *_: {"shop-files": Kept([Point("shop-files", datetime.now(UTC), "monday")])})
-    monkeypatch.setattr(task.rebuild.bring, "prepare", prepare)
+    monkeypatch.setattr(task.rebuild.side_by_side, "prepare", prepare)
     plan = shop.run("backup_rebuild", step="plan", to="monday").plan
     with pytest.raises(Conflict, match="the restored copy is damaged"):
         shop.run("backup_rebuild", step="files", plan=plan)
@@ -288,14 +288,14 @@ def test_the_successor_of_a_lost_rds_instance_is_no_part_of_the_history_that_is_
     plan = shop.run("backup_rebuild", step="plan").plan
     for _ in range(2):
         shop.run("backup_rebuild", step="records", plan=plan)
-    assert [each.name for each in shop.open_store().histories()] == [plan["history"], shop.open_store().history]
+    assert [each.name for each in shop.open_store().chains()] == [plan["history"], shop.open_store().history]
 
 
 def test_a_lost_claim_returns_without_the_points_of_its_successor(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
     points = [Point("shop-files", datetime(2026, 12, day, tzinfo=UTC)) for day in (1, 2, 4)]
     monkeypatch.setattr(task.rebuild, "kept_of", lambda *_: {"shop-files": Kept(points)})
     monkeypatch.setattr(task.rebuild.Rebuild, "_store", None)
-    monkeypatch.setattr(task.rebuild.Rebuild, "_swapped", [Part.of(RESULTS["release_result"]["backups"][0])])
+    monkeypatch.setattr(task.rebuild.Rebuild, "_swapped", [BackupTarget.of(RESULTS["release_result"]["backups"][0])])
     monkeypatch.setattr(cluster_access.ClusterAccess, "context", lambda *_: None)
     shop.api.put(CLAIM, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "shop-files", "namespace": "shop"}})
     shop.api.objects[CLAIM]["metadata"]["creationTimestamp"] = "2026-12-03T00:00:00Z"

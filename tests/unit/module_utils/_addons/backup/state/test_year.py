@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.st
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, referrers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import pins
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import pins
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import StatementSpec, attest
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached

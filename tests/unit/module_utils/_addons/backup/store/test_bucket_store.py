@@ -67,7 +67,7 @@ def test_the_role_creates_a_locked_bucket_once(site: Site, account: aws.Aws) -> 
     assert s3.get_bucket_lifecycle_configuration(Bucket=BUCKET)["Rules"][0]["NoncurrentVersionExpiration"] == {"NoncurrentDays": 14}
     assert "changed=0" in play(site, account.environ)
     site.lose_cluster()
-    assert len(site.opened(key=str(site.project / "ada")).histories()) == 1
+    assert len(site.opened(key=str(site.project / "ada")).chains()) == 1
 
 
 def test_a_profile_goes_together_with_keys_in_the_shell(site: Site, account: aws.Aws) -> None:
@@ -149,7 +149,7 @@ def converge(site: Site, check_mode: bool = False) -> bool:
 def test_a_namespace_reaches_only_its_repositories_and_writes_only_in_this_history(site: Site, cloud: Account) -> None:
     old = site.opened()
     access.grant(old, "shop", "volume-gone", "pgbackrest")
-    new = old.begin_history()
+    new = old.begin_chain()
     access.grant(new, "shop", "volume-a", "pgbackrest")
     access.grant(new, "postgres", "postgres", "pgbackrest")
     identity.ensure(new, "drill", "volume-a", True, False)

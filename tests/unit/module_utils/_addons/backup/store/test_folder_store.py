@@ -16,9 +16,9 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access, ensure, folder, keys, moving, store
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.restic import Restic
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound, SlipwayError
 from support import backup_store
@@ -76,8 +76,8 @@ def test_an_empty_start_begins_a_history_and_keeps_the_old_one(site: Site) -> No
     site.lose_cluster()
     assert site.opened().history == ""
     new = site.ensure().history
-    behind = site.opened().begin_history(datetime(2001, 1, 1, tzinfo=UTC)).history
-    assert [each.name for each in site.opened().histories()] == [old, new, behind]
+    behind = site.opened().begin_chain(datetime(2001, 1, 1, tzinfo=UTC)).history
+    assert [each.name for each in site.opened().chains()] == [old, new, behind]
     assert (site.ensure(history=old).history, site.opened().history) == (old, old)
     with pytest.raises(NotFound, match=f"it has: {old}"):
         site.ensure(history="../other")
@@ -190,7 +190,7 @@ def test_the_default_store_outlives_the_ignored_files_of_its_project(site: Site,
     else:
         shutil.rmtree(project)
     found = site.opened(project_dir=str(project))
-    assert (found.location, [each.name for each in found.histories()]) == (first.location, [first.history])
+    assert (found.location, [each.name for each in found.chains()]) == (first.location, [first.history])
     assert Path(f"{first.location}.key").read_bytes() == key
     assert site.ensure(project_dir=str(site.project / "another/shop")).location != first.location
 
@@ -205,7 +205,7 @@ def test_the_wal_that_came_after_the_copy_of_a_store_follows_it(site: Site) -> N
     labels = {"app.kubernetes.io/name": "postgres", "app.kubernetes.io/component": "database"}
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "postgres-0", "namespace": "default", "labels": labels}}
     site.api.put("/api/v1/namespaces/default/pods/postgres-0", pod)
-    site.settings, parts = {"store": {"path": "new"}}, [Part("shop-db", "postgres", "default")]
+    site.settings, parts = {"store": {"path": "new"}}, [BackupTarget("shop-db", "postgres", "default")]
     site.ensure()
     assert "still archives its WAL" in moving.catch_up(site.opened(), parts)[0]
     site.ensure()

@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone.databases import copy
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.clone.plan import Step
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.postgres.databases import Databases
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.dump import dump
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.load import check
@@ -123,7 +123,7 @@ def test_a_clone_is_closed_until_its_swap_and_keeps_no_trace_of_masked_values(sh
     machine.psql(machine.superuser)(f"CREATE DATABASE {source};\nALTER DATABASE {source} SET app.key = 'real';\n\\connect {source}\n{people}{guarded}")
 
     def clone(mask: str) -> None:
-        step = Step(Part("db", "postgres", database=source), Part("db", "rds", database=database), mask)
+        step = Step(BackupTarget("db", "postgres", database=source), BackupTarget("db", "rds", database=database), mask)
         copy(Databases(machine.psql(machine.superuser), machine.programs), ours, step, "new")
 
     for mask in ("UPDATE people SET male = ''", "UPDATE people SET mail = 'x", "\\q", "ALTER TABLE tokens FORCE ROW LEVEL SECURITY; DELETE FROM tokens"):
