@@ -58,6 +58,11 @@ unseen:
     - plugins/action/tree_info.py
     - plugins/action/unused_data.py
   plugins/module_utils/_operations/observability/start_page.py: [docs/runbooks]
+  plugins/module_utils/_ui/cli/main.py:
+    - plugins/module_utils/_addons/init/verb.py
+    - plugins/module_utils/_addons/scaffold/add_prod.py
+    - plugins/module_utils/_addons/ship/cli/verb.py
+    - plugins/module_utils/_addons/watch/verb.py
   plugins/plugin_utils/_inventory.py: [roles/*/meta/argument_specs.yml]
   scripts/rehearse: [simulator/rehearsal]
   slipway: [playbooks]
@@ -129,7 +134,7 @@ suites:
       - tests/unit/module_utils/_delivery/gates
       - tests/unit/module_utils/_delivery/promotion
       - tests/unit/module_utils/_addons/scan
-      - tests/unit/module_utils/_delivery/ship
+      - tests/unit/module_utils/_addons/ship
       - tests/unit/module_utils/_images/builder
       - tests/unit/module_utils/_images/copy
       - tests/unit/module_utils/_images/registry
@@ -161,6 +166,7 @@ suites:
       - tests/unit/module_utils/_addons/sleep
       - tests/unit/module_utils/_operations/verify
       - tests/unit/module_utils/_ui/cli
+      - tests/unit/module_utils/_addons/watch
       - tests/unit/roles/test_contents.py
       - tests/unit/roles/test_examples.py
       - tests/unit/roles/test_ingress*.py
@@ -179,6 +185,8 @@ suites:
       - tests/unit/module_utils/_clients/http
       - tests/unit/module_utils/_clients/test_*.py
       - tests/unit/module_utils/_environment
+      - tests/unit/module_utils/_addons/init
+      - tests/unit/module_utils/_addons/scaffold
       - tests/unit/module_utils/_images/go
       - tests/unit/module_utils/_infra/kind
       - tests/unit/module_utils/_infra/oidc

@@ -10,9 +10,9 @@ import sys
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.task import project
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import project
 from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from support.tree import CHECKOUT
 

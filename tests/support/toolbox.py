@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import TOOLBOX
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.files import TOOLBOX
 from support.tree import CHECKOUT
 
 SOURCE = CHECKOUT / ".devcontainer/toolbox"

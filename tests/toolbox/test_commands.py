@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import files, task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold import files, task
 from support.engine import Machine
 from support.tree import CHECKOUT
 from support.waiting import until

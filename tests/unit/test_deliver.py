@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import ClassVar
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.steps import as_shell
+from ansible_collections.slipway.platform.plugins.module_utils._addons.ship.steps import as_shell
 from support.pipeline import Pipeline
 from support.tree import CHECKOUT
 
@@ -46,7 +46,7 @@ def test_the_script_has_the_steps_that_ship_takes() -> None:
     if os.environ.get("UPDATE_GOLDEN"):
         found = "\n".join(as_shell())
         script.write_text(before + found + after)
-    assert found.splitlines() == list(as_shell()), "change _delivery/ship/steps.py, and run this with UPDATE_GOLDEN=1"
+    assert found.splitlines() == list(as_shell()), "change _addons/ship/steps.py, and run this with UPDATE_GOLDEN=1"
 
 
 def test_a_merge_is_built_released_scanned_and_verified_in_dev(pipeline: Pipeline) -> None:

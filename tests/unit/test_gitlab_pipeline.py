@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.jobs import JOBS
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.jobs import JOBS
 from support.gitlab import MAINTAINER, PROJECT_ID, GitLab, Refused, Role, User
 from support.pipeline import Pipeline
 from support.serving import Handler, serving, silent_port

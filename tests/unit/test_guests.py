@@ -9,13 +9,13 @@ import subprocess
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold import add_prod
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.files import GUESTS, LAST, files, of_shared_cluster
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.shared_cluster.task import SIGNERS, guests
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.task import results, results_info
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS, LAST, files, of_guests
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.guests.task import SIGNERS, guests
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import local_prod
 from support.environments import Environment
 from support.kube_api import running
 from support.tree import CHECKOUT, load_yaml
@@ -75,7 +75,7 @@ def test_a_project_gets_the_same_files_from_a_collection_without_links_to_folder
         link.unlink()
     assert links_to_folders
     assert files(installed, "shop") == files(CHECKOUT, "shop")
-    assert of_guests(installed, "shop") == of_guests(CHECKOUT, "shop")
+    assert of_shared_cluster(installed, "shop") == of_shared_cluster(CHECKOUT, "shop")
 
 
 def test_other_environments_are_not_touched(project, home):
@@ -180,14 +180,14 @@ def typed(project, commands):
 )
 def test_add_prod_names_the_commands_that_commit_its_files(project, monkeypatch, capsys, before, left):
     def advice():
-        assert local_prod.add(SimpleNamespace(project=project)) == 0
+        assert add_prod.run(SimpleNamespace(project=project), None) == 0
         said = capsys.readouterr().out.splitlines()
         assert said[-1] == "Next: ./slipway local-prod ship v1.0.0"
         return [line for line in said if line.startswith("  git ")]
 
-    monkeypatch.setattr(local_prod, "_run", lambda *_, **__: 0)
-    monkeypatch.setattr(local_prod, "replace", lambda host, **_: host)
-    monkeypatch.setattr(local_prod, "_provision", lambda _: 0)
+    monkeypatch.setattr(add_prod, "_run", lambda *_, **__: 0)
+    monkeypatch.setattr(add_prod, "replace", lambda host, **_: host)
+    monkeypatch.setattr(add_prod, "_provision", lambda _: 0)
     typed(project, [before])
     add(project)
     typed(project, advice())

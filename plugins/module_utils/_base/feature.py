@@ -177,5 +177,7 @@ class Feature(NamedTuple):
     """Tells whether the feature installs an item of ``slipway_charts``, in place of the role charts."""
     notes: Callable[[EnvironmentLike], Iterable[str]] = lambda _: ()
     """Returns its lines for the summary of site.yml."""
+    verbs: Mapping[str, str] = {}
+    """For each verb of ``./slipway`` that is no playbook: the full name of the module whose ``run`` carries it out."""
     dangers: Sequence[Danger] = ()
     """The kinds of danger that its checks refuse, and that ``slipway_waivers`` may name."""

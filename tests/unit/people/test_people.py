@@ -18,9 +18,9 @@ from itertools import product
 import jinja2
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.files import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, refusals
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import files
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import confirmation, state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from jinja2.nativetypes import NativeEnvironment

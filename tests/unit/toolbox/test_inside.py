@@ -11,8 +11,8 @@ import random
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold import files, generated
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import files, generated
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import plays
 from support import toolbox
 from support.tree import CHECKOUT

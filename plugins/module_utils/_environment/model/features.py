@@ -1,6 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of features. Their mistakes appear in this order."""
+"""The table of features. Their mistakes appear in this order.
+
+This is the only file of the core that imports add-ons, and it takes only their declarations.
+"""
 
 from __future__ import annotations
 
@@ -9,8 +12,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.ve
 from ansible_collections.slipway.platform.plugins.module_utils._addons.costs import declaration as costs
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.flagger import declaration as flagger
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init import declaration as init
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold import declaration as scaffold
 from ansible_collections.slipway.platform.plugins.module_utils._addons.scan import declaration as scan
+from ansible_collections.slipway.platform.plugins.module_utils._addons.ship import declaration as ship
 from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep import declaration as sleep
+from ansible_collections.slipway.platform.plugins.module_utils._addons.watch import declaration as watch
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import declaration as postgres
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
@@ -51,6 +58,10 @@ FEATURES = (
     postgres.FEATURE,
     answers.FEATURE,
     services.FEATURE,
+    init.FEATURE,
+    scaffold.FEATURE,
+    ship.FEATURE,
+    watch.FEATURE,
 )
 DOUBTFUL_SETTING = Danger(
     "doubtful_setting",

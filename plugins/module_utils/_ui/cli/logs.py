@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import _thread
 import heapq
+import io
 import math
 import re
 import subprocess
+import sys
 import threading
 from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -23,6 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, answer
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import show
 
 LINES = 100
 _PAUSE = 2.0
@@ -200,3 +204,17 @@ class Reader:
     def _report_removed(self, removed: Iterable[Source]) -> None:
         names = ", ".join(sorted({each.name for each in removed}))
         self.progress(f"the node has removed a log of {names}; --since 1d reads it from the log database")
+
+
+def printer() -> Callable[[Line], None]:
+    """Return a function that prints lines of logs from any thread, as UTF-8 in any locale."""
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(encoding="utf-8")
+    printing = threading.Lock()
+
+    def one(line: Line) -> None:
+        with printing:
+            if not show(str(line)):  # such as after `| head`; end as after Ctrl-C
+                _thread.interrupt_main()
+
+    return one

@@ -4,21 +4,20 @@
 
 from __future__ import annotations
 
-import _thread
 import base64
-import io
+import importlib
 import os
 import shlex
 import signal
 import sys
 import tempfile
-import threading
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from itertools import takewhile
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import hints
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
@@ -85,18 +84,31 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
         for note in line.notes:
             say(note)
         if line.verb == "init":
-            from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import init
-
-            show(init.run(project, known, line))
+            show(_of_addon("init")(project, known, line))
             return 0
         place = EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm"), say)
         place.check_confirm()
-        return _VERBS.get(line.verb, _plain)(place, line)
+        return _code_of(line.verb)(place, line)
     except SlipwayError as error:
         say(error.message)
         return MISTAKE if isinstance(error, InvalidInput) else FAILED
     except KeyboardInterrupt:
         return programs.INTERRUPTED
+
+
+def _code_of(verb: str) -> Callable[[EnvironmentSession, Line], int]:
+    return _VERBS.get(verb) or (_plain if VERBS[verb].plays else _of_addon(verb))
+
+
+def _of_addon(verb: str) -> Callable[..., Any]:
+    # The table takes time to import, and the daily verbs do without it.
+    from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
+
+    for feature in FEATURES:
+        if verb in feature.verbs:
+            run: Callable[..., Any] = importlib.import_module(feature.verbs[verb]).run
+            return run
+    raise InvalidInput(f"the verb {verb} belongs to an add-on that this copy of Slipway lacks")
 
 
 # -- verbs with a playbook
@@ -222,18 +234,6 @@ def _prompt(name: str) -> str:
     return _inherited(reading)
 
 
-def _add_prod(place: EnvironmentSession, _line: Line) -> int:
-    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import local_prod
-
-    return local_prod.add(place)
-
-
-def _ship(place: EnvironmentSession, line: Line) -> int:
-    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import verb
-
-    return verb.ship(place, line)
-
-
 def _key(place: EnvironmentSession, line: Line) -> int:
     from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import key
 
@@ -263,7 +263,7 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
             say(f"the lines of earlier crashes and of pods that are gone are missing: {error.message}")
             return []
 
-    with closing(logs.Reader(place.kubectl, wanted, _log_printer(), say)) as reader:
+    with closing(logs.Reader(place.kubectl, wanted, logs.printer(), say)) as reader:
         pods = reader.pods()
         found = list(logs.sources(pods))
         if not reader.past(found, gone if (since or not found) and lines != 0 else None) and lines != 0 and reader.whole:
@@ -276,30 +276,6 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
         if "follow" in options:
             reader.follow(found, now)
     return 0 if reader.whole else FAILED
-
-
-def _log_printer() -> Callable[[logs.Line], None]:
-    """Return a function that prints lines of logs from any thread, as UTF-8 in any locale."""
-    if isinstance(sys.stdout, io.TextIOWrapper):
-        sys.stdout.reconfigure(encoding="utf-8")
-    printing = threading.Lock()
-
-    def one(line: logs.Line) -> None:
-        with printing:
-            if not show(str(line)):  # such as after `| head`; end as after Ctrl-C
-                _thread.interrupt_main()
-
-    return one
-
-
-def _watch(place: EnvironmentSession, line: Line) -> int:
-    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch import loop
-
-    syncs = "no-sync" not in line.options
-    if line.rest and (syncs or not line.rest[0].startswith("-")):
-        raise InvalidInput("watch takes one service. Options of ansible-playbook need: watch --no-sync -- OPTION...")
-    tools, migrates = line.options.get("tools", ""), "migrate" in line.options
-    return loop.Watch(place, line.service, syncs, tools, line.rest, _log_printer(), migrates=migrates).run()
 
 
 def _streams() -> list[str]:
@@ -411,8 +387,6 @@ def kubectl_change(arguments: Sequence[str]) -> str:
 
 _VERBS: Mapping[str, Callable[[EnvironmentSession, Line], int]] = {
     "logs": _logs,
-    "watch": _watch,
-    "ship": _ship,
     "shell": _run,
     "run": _run,
     "restart": _restart,
@@ -425,6 +399,5 @@ _VERBS: Mapping[str, Callable[[EnvironmentSession, Line], int]] = {
     "open": _open,
     "kubectl": _kubectl,
     "key": _key,
-    "add-prod": _add_prod,
 }
 """The verbs that need more than their row in the table."""

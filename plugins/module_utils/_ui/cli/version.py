@@ -9,7 +9,7 @@ import shutil
 from importlib import metadata
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.direction import version_of
+from ansible_collections.slipway.platform.plugins.module_utils._base.own_version import version_of
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
 
 

@@ -17,6 +17,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.watch import rules as watch
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import portable
@@ -28,7 +29,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.r
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import WORKLOAD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import Source, load
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch import rules as watch
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from support.own_manifests import BOARD

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._addons.ship import commit
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OWN_FILES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
 from support import score, stored
 from support.own_manifests import check, deployment, pod, put, refusal, render, repository, service, thing
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.ship import glance
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import record
@@ -19,7 +20,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.schema.fore
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attest, plan, report
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared, Request, Service, prepare
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import glance
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
 from support import databases, kube_api, signing
 from support.databases import NewDatabase

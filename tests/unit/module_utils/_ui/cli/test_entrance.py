@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 from ansible.config.manager import ConfigManager
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import task
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import files
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold import task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.files import files
 from support.tree import CHECKOUT
 
 ANSIBLE = """

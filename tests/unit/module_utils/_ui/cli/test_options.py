@@ -10,14 +10,14 @@ from unittest.mock import MagicMock
 
 import jinja2
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._addons.ship.cli import verb as ship
+from ansible_collections.slipway.platform.plugins.module_utils._addons.watch import loop
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import model
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.inventory_cache import Note
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import logs, main, one_off, programs, psql, words
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import verb as ship
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch import loop
 from support.tree import CHECKOUT, load_yaml
 
 PLAYBOOKS = CHECKOUT / "playbooks"
@@ -128,7 +128,7 @@ def carry_out(tmp_path, monkeypatch):
         line = words.read(["prod", *argv], ["prod"])
         object.__setattr__(line, "options", Watched(line.options))
         place = EnvironmentSession(tmp_path, "ansible-playbook", tmp_path / "inventories/prod", "prod")
-        return main._VERBS.get(line.verb, main._plain)(place, line) or line.options.asked | {"confirm"}
+        return main._code_of(line.verb)(place, line) or line.options.asked | {"confirm"}
 
     return run
 

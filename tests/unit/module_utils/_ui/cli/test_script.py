@@ -15,7 +15,7 @@ import time
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import files
+from ansible_collections.slipway.platform.plugins.module_utils._addons.scaffold.files import files
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
 from support import loki
 from support.serving import Handler, serving

@@ -1,0 +1,94 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read from the team's pipelines, compose files and scripts which files they build and deploy."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Callable, Iterator, Sequence
+from functools import lru_cache
+from typing import Any, TypeVar
+
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init import preferred
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import is_for_developers
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import DOCKERFILE, Folder, Word, is_aside, joined
+
+_Candidate = TypeVar("_Candidate")
+_WITH_A_DEFAULT = re.compile(r"\$\{\w+:?-([^{}]*)\}")
+_CONTEXT = re.compile(r"(?m)^(?:context|build): ([\w./-]+)(?![^\n])")
+_DEPLOYS = re.compile(r"\bhelm (?!lint|dep)|\b(?:kustomize|kubectl) |\brepoURL: ")
+"""A command that renders or applies files, or the source of an application of Argo CD."""
+_BUILDS = re.compile("build|context|erfile")
+_TELLING = re.compile(f"{_DEPLOYS.pattern}|{_BUILDS.pattern}")
+_PUSH = re.compile(r"(?<![a-z]-)push\b(?!: false)|--destination\b", re.IGNORECASE)
+
+
+def narrowed(candidates: Sequence[_Candidate], *signs: Callable[[_Candidate], object]) -> list[_Candidate]:
+    """Keep those with the first sign, then with the second, and so on. A sign that none has says nothing."""
+    kept = list(candidates)
+    for sign in signs:
+        kept = list(filter(sign, kept)) or kept
+    return kept
+
+
+@lru_cache(maxsize=1)
+def _passages(folder: Folder) -> list[Word]:
+    """Return each command and each step. Its place is its file, and the keys above it."""
+    found: list[Word] = []
+    for file in folder.of_operations:
+        is_near = file.startswith(".") or file.count("/") <= 1
+        counts = is_near and not (is_aside(file) or preferred.is_for_development(file) or DOCKERFILE.fullmatch(file))
+        if counts and not file.endswith(".json") and _TELLING.search(text := folder.glance(file)):
+            found += _of_value(folder.documents(file) if file.endswith((".yaml", ".yml")) else text, file)
+    return [Word(_WITH_A_DEFAULT.sub(r"\1", passage), passage.where) for passage in found]
+
+
+def deployments(folder: Folder) -> list[str]:
+    """Return the passages that deploy. Those of tests fill a passing cluster, but a file for `ci` may have any job."""
+    deploying = filter(_DEPLOYS.search, _passages(folder))
+    return [each for each in deploying if not is_for_developers(re.sub(r"\bci\b", "", each.where))]
+
+
+def words(passage: str) -> list[str]:
+    """A variable before a path is taken for the top folder."""
+    return [posixpath.normpath(word) for word in re.findall(r"[\w./-]+", re.sub(r"\$[{(]?\w+[})]?/", "", passage))]
+
+
+def deploys(folder: Folder, path: str) -> bool:
+    """Tell whether the team deploys this path, or a file below it."""
+    return any(f"{word}/".startswith(f"{path}/") for passage in deployments(folder) for word in words(passage)[1:])
+
+
+def pushes(passage: str) -> bool:
+    return bool(_PUSH.search(passage))
+
+
+def builds(folder: Folder) -> Iterator[tuple[str, str]]:
+    """Yield each passage that builds a single Dockerfile, after that file."""
+    for passage in filter(_BUILDS.search, _passages(folder)):
+        contexts = _CONTEXT.findall(passage)
+        named = {word for word in words(passage) if DOCKERFILE.fullmatch(word) and word.lstrip("-") != "dockerfile"}
+        takes_the_usual = (contexts or re.search("docker[ /]build", passage)) and not re.search("file: | -f ", passage)
+        if len(named) == 1 or (takes_the_usual and not named):
+            name = min(named, default="Dockerfile")
+            # Compose counts from the context, and the others from the top.
+            paths = [*(joined(context, name) for context in contexts), name]
+            yield next((path for path in paths if path in folder.of_operations), ""), passage
+
+
+def _of_value(value: Any, where: str) -> Iterator[Word]:
+    if isinstance(value, str):
+        yield from (Word(line, where) for line in re.sub(r"(?m)^\s*#.*|\\\n", " ", value).split("\n"))
+    elif isinstance(value, list):
+        yield from (passage for item in value for passage in _of_value(item, where))
+    elif isinstance(value, dict):
+        if own := _entries(value):  # a step has settings of its own, and further ones a level below
+            inner = [line for each in value.values() if isinstance(each, dict) for line in _entries(each)]
+            yield Word("\n".join([*own, *inner]), where)
+        yield from (passage for key, each in value.items() for passage in _of_value(each, f"{where} {key}"))
+
+
+def _entries(mapping: dict[Any, Any]) -> list[str]:
+    lists = {key: value if isinstance(value, list) else [value] for key, value in mapping.items()}
+    return [f"{key}: {item}" for key, items in lists.items() for item in items if isinstance(item, str | bool)]
