@@ -115,12 +115,13 @@ def module_table(names: Iterable[str]) -> list[str]:
 
 
 def architecture_page() -> str:
-    """Return the page with a row for each package, in the order of the layers."""
+    """Return the page with a row for each package, in the order of the layers, and the add-ons last."""
     rules = ConfigParser()
     rules.read(CHECKOUT / ".config/importlinter.ini")
     packages = {name: package_of(name) for name in action_names()}
     lines = ["", "| Package | Purpose | Modules and steps |", "| --- | --- | --- |"]
-    for folder in rules["importlinter:contract:layers"]["layers"].split():
+    addons, *core = rules["importlinter:contract:layers"]["layers"].split()
+    for folder in (*core, addons):
         lines.append(f"| **`{folder}`** | **{purpose(CORE / folder)}** | |")
         for package in sorted(path.parent for path in (CORE / folder).glob("*/__init__.py")):
             modules = ", ".join(f"`{name}`" for name, code in packages.items() if code.is_relative_to(package))
