@@ -187,6 +187,7 @@ suites:
       - tests/unit/module_utils/_environment
       - tests/unit/module_utils/_addons/init
       - tests/unit/module_utils/_addons/scaffold
+      - tests/unit/module_utils/_addons/test_*.py
       - tests/unit/module_utils/_images/go
       - tests/unit/module_utils/_infra/kind
       - tests/unit/module_utils/_infra/oidc

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.setting import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, TEXTS, EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.problems import Problem, refusal
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
@@ -16,18 +16,28 @@ _ALERTS_WILL_FIRE = "the alerts do not know of the sleep, and will fire: wake it
 
 
 def mistakes(settings: SettingsLike) -> list[Problem]:
-    return refusal("slipway_sleep", Setting.read, settings.own["slipway_sleep"])
+    return refusal("slipway_sleep", _awake_hours, settings.own["slipway_sleep"])
+
+
+def _awake_hours(given: Mapping[str, Any]) -> float | None:
+    """Return the hours of a week in which the environment is awake; None if it may not sleep."""
+    if not given:
+        return None
+    from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.setting import Setting
+
+    setting = Setting.read(given)
+    return setting.weekly_hours if setting.allowed else None
 
 
 def view(environment: EnvironmentLike) -> dict[str, Any]:
     """Return ``slipway.sleep``. ``options``: those of the module ``environment_sleep``. ``awake_hours``: in a week, for the estimate."""
     settings, results = environment.settings, environment.results
-    setting = Setting() if mistakes(settings) else Setting.read(settings.own["slipway_sleep"])
+    awake_hours = None if mistakes(settings) else _awake_hours(settings.own["slipway_sleep"])
     observed = results.of("observability")
     is_loud = observed.get("profile", "off") != "off" and not observed.get("alarms") and not observed.get("sleeps")
     return {
-        "allowed": setting.allowed,
-        "awake_hours": setting.weekly_hours if setting.allowed else None,
+        "allowed": awake_hours is not None,
+        "awake_hours": awake_hours,
         "rds": settings.rds_names[0] if settings.postgres_provider == "rds" and "postgres" in results else "",
         "note_on_alerts": _ALERTS_WILL_FIRE if is_loud else "",
         "options": {

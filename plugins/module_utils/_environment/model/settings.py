@@ -50,6 +50,10 @@ def _written_empty(names: Iterable[str], value: Value) -> frozenset[str]:
     return frozenset(name for name in names if value(name) == "")
 
 
+def _effective(name: str, value: Value) -> Any:
+    return _EFFECTIVE[name](value) if name in _EFFECTIVE else value(name)
+
+
 def _text_of(name: str, given: object) -> str:
     return in_full(given) if name in _PATHS else str(given)
 
@@ -142,7 +146,7 @@ class Settings:
         known: dict[str, Any] = {"backups_off": is_off(value("slipway_backups"))}
         unset, mistyped = set(), []
         for name, default in DEFAULTS.items():
-            given = _EFFECTIVE[name](value) if name in _EFFECTIVE else value(name)
+            given = _effective(name, value)
             if given is None or given == "":
                 unset.add(name)
             elif name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):

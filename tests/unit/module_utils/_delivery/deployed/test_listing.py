@@ -268,7 +268,7 @@ def test_the_setting(value, enabled, mistake):
 STARTERS = {
     "_delivery/score": "in the release",
     "_delivery/rollout": "copies of the release's pods",
-    **dict.fromkeys(("_ui/cli", "_delivery/diagnosis"), "the release's image, and the helper postgres"),
+    **dict.fromkeys(("_ui/cli", "_addons/watch", "_delivery/diagnosis"), "the release's image, and the helper postgres"),
     "_addons/backup/files": "the helper backup",
     "_addons/sleep": "admission.NOTHING",
     **dict.fromkeys(("_clients/k8s", "_delivery/release"), "copies of the release's pods, and dry runs"),
@@ -281,7 +281,7 @@ STARTERS = {
 def test_code_that_makes_pods_says_how_their_images_are_admitted():
     making = (path.relative_to(CORE).as_posix() for path in CORE.rglob("*.py") if re.search(r'"(initC|ephemeralC|c)ontainers": \[', path.read_text()))
     unknown = [name for name in making if not f"{name}/".startswith(tuple(f"{package}/" for package in STARTERS))]
-    assert not unknown, f"{', '.join(unknown)}: an image beside the services belongs in HELPERS of admission/declaration.py; then add a line to STARTERS"
+    assert not unknown, f"{', '.join(unknown)}: an image beside the services belongs in HELPERS of deployed/declaration.py; then add a line to STARTERS"
 
 
 @pytest.mark.slow
