@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.report import
 from support.audit import sample_audit
 from support.browser import SCHEMES, SIZES, Browser, browser
 from support.costs import sample
-from support.runs import AT, runs, sample_board
+from support.sample_runs import AT, runs, sample_board
 from support.tree import CHECKOUT
 
 PICTURES = CHECKOUT / ".slipway/pages"

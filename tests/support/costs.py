@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.rep
 from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.use import Use
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import service_info
-from support.runs import AT
+from support.sample_runs import AT
 from support.score import images, render, write
 
 Object = dict[str, Any]

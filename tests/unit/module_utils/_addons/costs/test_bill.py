@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ansible imp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import page
 from support.costs import SHOP, costs, node, pod, released, sample, use
-from support.runs import AT
+from support.sample_runs import AT
 from support.score import write
 
 TYPE, REGION = "node.kubernetes.io/instance-type", "topology.kubernetes.io/region"

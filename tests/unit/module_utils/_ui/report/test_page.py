@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.report import
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.board import board
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.run import Ended, Outcome, Service, Stage, Told
 from support.calls import calls
-from support.runs import AT, outcomes, run, runs, sample_board, status
+from support.sample_runs import AT, outcomes, run, runs, sample_board, status
 
 HOSTILE = "<img src=x onerror=alert(1)>\u202e\x1b[2J\"'"
 

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import diff
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.record import Recorder
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.run import Ended, Outcome
-from support.runs import DIFF, run
+from support.sample_runs import DIFF, run
 
 
 def test_stages_hold_the_steps_of_roles_in_their_order() -> None:
