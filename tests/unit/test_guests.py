@@ -99,8 +99,10 @@ def test_a_guest_has_the_shipped_gates_except_windows(guest, shipped):
 
 
 def test_the_three_share_the_cluster_and_nothing_else():
-    views = [Environment(name, guests_result=LISTED).of("slipway") for name in ("local", *GUESTS)]
-    assert [view["run"]["problems"] for view in views] == [[], [], []]
+    environments = [Environment(name, guests_result=LISTED) for name in ("local", *GUESTS)]
+    problems = "lookup('slipway.platform.first_check', roles=slipway.roles).problems"
+    assert [each.of(problems) for each in environments] == [[], [], []]
+    views = [each.of("slipway") for each in environments]
     assert [view["runs_cluster"] for view in views] == [True, False, False]
     assert len({(view["home"]["cluster"], view["home"]["kubeconfig"]) for view in views}) == 1
     names = [name for view in views for name in (*view["namespaces"].values(), *(view["home"][key] for key in ("services_namespace", "lease", "state_dir")))]

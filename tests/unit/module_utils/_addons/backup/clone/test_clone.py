@@ -46,7 +46,7 @@ def test_only_the_inventory_allows_a_clone(source, allowed, said):
         ({"masks": {"shop-db": "absent"}}, "is no file"),
         ({"masks": {"shop-db": None}}, "is no file"),
         ({"masks": {"shop-db": "empty"}}, "would mask nothing"),
-        ({"masks": {"shop-db": "binary"}}, "no text"),
+        ({"masks": {"shop-db": "binary"}}, "not UTF-8 text"),
         ({"masks": {"shop-queue": "mask"}}, "can't be masked"),
     ],
 )
