@@ -1,4 +1,6 @@
 ---
+postgres_kubeconfig: ""
+postgres_registry: {}
 postgres_tls: {}
 postgres_provider: local
 postgres_state: present

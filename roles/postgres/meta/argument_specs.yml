@@ -28,18 +28,21 @@ argument_specs:
         check mode before the first run, its version is C(known-after-apply).
     options:
       postgres_kubeconfig:
-        description: Kubeconfig of the cluster.
+        description: >-
+          Kubeconfig of the cluster. RDS needs it only for O(postgres_databases) and O(postgres_readers), which a client
+          pod creates.
         type: path
-        required: true
+        default: ""
       postgres_registry:
-        description: Registry to push the images to and pull them from.
+        description: >-
+          Registry to push the images to and pull them from. RDS needs it only for the client pod. Without that pod,
+          the result has no C(image), C(psql) and C(orphans).
         type: dict
-        required: true
+        default: {}
         options:
           host:
             description: Registry host as in image references.
             type: str
-            required: true
           ca_file:
             description: Certificate authority that signed the registry's certificate.
             type: path

@@ -18,9 +18,5 @@
   slipway.platform.debian_image:
     images: "{{ __postgres_images + __postgres_exporter_images }}"
     generation: "{{ postgres_image_generation }}"
-    registry:
-      host: "{{ postgres_registry.host }}"
-      ca_file: "{{ postgres_registry.ca_file | default(omit) }}"
-      auth_file: "{{ postgres_registry.auth_file | default(omit, true) }}"
-      aws_profile: "{{ postgres_registry.aws_profile | default(omit) }}"
+    registry: "{{ __postgres_push }}"
   register: __postgres_image

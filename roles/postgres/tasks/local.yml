@@ -1,4 +1,9 @@
 ---
+- name: Check the settings for the server's pod
+  ansible.builtin.fail:
+    msg: "postgres_provider is local: set postgres_kubeconfig and postgres_registry.host"
+  when: not __postgres_has_cluster
+
 - name: Ensure the images for the server's version
   ansible.builtin.import_tasks: images.yml
 

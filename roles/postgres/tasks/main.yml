@@ -19,5 +19,6 @@
 - name: Return the role's result
   ansible.builtin.set_fact:
     postgres_result: >-
-      {{ __postgres_result | combine(__postgres_result_of[postgres_provider])
-         if postgres_state == 'present' else {'provider': postgres_provider} }}
+      {{ __postgres_result | combine(__postgres_result_of[postgres_provider],
+        __postgres_of_client if postgres_provider == 'rds' and __postgres_has_cluster else {})
+        if postgres_state == 'present' else {'provider': postgres_provider} }}

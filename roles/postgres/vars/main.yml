@@ -4,6 +4,7 @@ __postgres_restores: "{{ postgres_backups | length > 0 and postgres_restore | le
 __postgres_in_the_way: >-
   {{ postgres_parameters | map('lower') | select('in', ['archive_mode', 'archive_command', 'archive_library']) | list
      + (['wal_level minimal'] if postgres_parameters.wal_level | default('') == 'minimal' else []) }}
+__postgres_has_cluster: "{{ postgres_kubeconfig != '' and 'host' in postgres_registry }}"
 __postgres_mistakes: "{{ __postgres_checks | rejectattr('that') }}"
 __postgres_checks:
   - that: "{{ not __postgres_runs or ['cert_file', 'key_file', 'ca_file'] is subset(postgres_tls | list) }}"
@@ -11,6 +12,11 @@ __postgres_checks:
   - that: "{{ not (__postgres_runs and postgres_backups and __postgres_in_the_way) }}"
     otherwise: "postgres_parameters has {{ __postgres_in_the_way | join(' and ') }}, but backups set how the server archives its log: remove that"
 
+__postgres_push:
+  host: "{{ postgres_registry.host }}"
+  ca_file: "{{ postgres_registry.ca_file | default(omit) }}"
+  auth_file: "{{ postgres_registry.auth_file | default(omit, true) }}"
+  aws_profile: "{{ postgres_registry.aws_profile | default(omit) }}"
 __postgres_labels: {app.kubernetes.io/name: postgres, app.kubernetes.io/component: database}
 __postgres_host: "postgres.{{ postgres_namespace }}.svc.cluster.local"
 __postgres_port: 5432
@@ -20,14 +26,15 @@ __postgres_exporter_uid: 5433
 __postgres_monitor: exporter
 __postgres_volume: /var/lib/postgresql/data
 
-# Keys of the result: those of all providers, and those of each provider.
+# Keys of the result: those of all providers, those of each provider, and those of RDS's client pod.
 __postgres_result:
   provider: "{{ postgres_provider }}"
   port: "{{ __postgres_port }}"
-  bindings: "{{ __postgres_databases.bindings }}"
-  orphans: "{{ __postgres_databases.orphans }}"
+  bindings: []
 __postgres_result_of:
   local:
+    bindings: &bindings "{{ __postgres_databases.bindings }}"
+    orphans: &orphans "{{ __postgres_databases.orphans }}"
     host: "{{ __postgres_host }}"
     namespace: "{{ postgres_namespace }}"
     pod_labels: "{{ __postgres_labels }}"
@@ -40,19 +47,25 @@ __postgres_result_of:
   rds:
     host: "{{ __postgres_instance.endpoint }}"
     cidrs: "{{ postgres_network.cidrs }}"
-    image: "{{ __postgres_image.images['postgres-client'].reference }}"
-    psql: {namespace: "{{ postgres_namespace }}", pod: "{{ __postgres_client_pod }}", administrator: "{{ __postgres_administrator }}"}
     instance_arn: "{{ __postgres_instance.arn }}"
     secret_arn: "{{ __postgres_instance.secret_arn }}"
     size:
       instance_class: "{{ postgres_instance_class }}"
       storage_gib: "{{ postgres_storage_gib }}"
       max_connections: "{{ postgres_parameters.max_connections | default('') }}"
-    backups: "{{ __postgres_rds_parts }}"
     engine_version: "{{ __postgres_instance.engine_version }}"
     # This machine cannot reach the instance, so RDS is asked for its certificate and CA.
     certificates:
       aws: [{services: [rds]}]
+__postgres_of_client:
+  bindings: *bindings
+  orphans: *orphans
+  image: "{{ __postgres_image.images['postgres-client'].reference }}"
+  psql:
+    namespace: "{{ postgres_namespace }}"
+    pod: "{{ __postgres_client_pod }}"
+    administrator: "{{ __postgres_administrator }}"
+  backups: "{{ __postgres_rds_parts }}"
 
 # Each partition has authorities of its own: RDS user guide, "Certificate bundles by AWS Region". The default of the input is the bundle of aws.
 __postgres_ca_bundles:

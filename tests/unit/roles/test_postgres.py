@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from support.pod_security import violations
 from support.roles import variable
+from support.tree import CHECKOUT, tasks_of
 
 INPUTS: dict[str, Any] = {
     "postgres_provider": "rds",
@@ -75,6 +76,7 @@ def test_other_authorities_are_another_pod(tmp_path: Path) -> None:
 
 def test_the_result_says_where_the_server_is_and_how_it_is_asked() -> None:
     found = {**render("__postgres_result"), **render("__postgres_result_of[postgres_provider]")}
+    found |= render("__postgres_of_client")
     assert (found["provider"], found["host"], found["port"]) == ("rds", "shop.rds.example", 5432)
     assert (found["cidrs"], found["secret_arn"], found["instance_arn"]) == (["10.20.0.0/16"], "arn:secret", "arn:rds")
     assert found["psql"] == {
@@ -83,6 +85,22 @@ def test_the_result_says_where_the_server_is_and_how_it_is_asked() -> None:
         "administrator": {"host": "shop.rds.example", "port": 5432, "secret_arn": "arn:secret", "ca_file": "/etc/postgresql-ca/ca.crt"},
     }
     assert "namespace" not in found, "or network policies would look for its pods"
+
+
+@pytest.mark.parametrize(
+    ("inputs", "is_refused"),
+    [
+        ({}, False),
+        ({"postgres_databases": [{"service": "shop"}]}, True),
+        ({"postgres_readers": [{"name": "ada"}], "postgres_kubeconfig": "config"}, True),
+        ({"postgres_databases": [{}], "postgres_kubeconfig": "config", "postgres_registry": {"host": "ecr"}}, False),
+    ],
+)
+def test_rds_needs_a_cluster_and_a_registry_only_for_its_client(inputs: dict[str, Any], is_refused: bool) -> None:
+    [check] = [task for task in tasks_of(CHECKOUT / "roles/postgres/tasks/rds.yml") if "ansible.builtin.fail" in task]
+    given = {"postgres_registry": {}} | inputs
+    assert render(check["when"], **given) is is_refused
+    assert render("__postgres_mistakes", **given) == []
 
 
 def test_logs_are_kept_for_as_long_as_is_said() -> None:
