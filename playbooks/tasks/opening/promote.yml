@@ -15,7 +15,7 @@
       later_roles: "{{ slipway.roles if __provisions else [] }}"
       further_roles: [release]
       # A rollback takes its images from the environment's own registry.
-      prerequisites: "{{ ['company', 'record'] + ([] if __rolls_back else ['source']) }}"
+      prerequisites: "{{ ['company', 'record'] if __rolls_back else ['company', 'source', 'record'] }}"
       versions: [version, candidate]
       may_take_over: "{{ __rolls_back }}"
 
