@@ -9,7 +9,7 @@ slipway_needs: >-
 __applied_roles: "{{ slipway.roles | reject('in', ['image', 'release']) }}"
 __applies_score: true
 __if_asleep: wakes
-__lease_purpose: "{{ ['promote', version | default('')] | select | join(' ') }}"
+__lease_purpose: "{{ ('promote ' ~ version | default('')) | trim }}"
 __lease_required: "{{ not (__provisions or slipway.tree) }}" # a cluster that pulls its state may be out of reach
 __needs_ledger: "{{ (plan is defined or __rolls_back) and registry_result is defined }}"
 __reads_nodes: true

@@ -15,7 +15,7 @@ __site_is_whole: "{{ __only_stages is not defined and 'all' in ansible_run_tags 
 __answers: "{{ __release.answers | default([]) }}"
 
 # The inputs of the shared tasks.
-__all_data: "{{ 'postgres' in __site_roles and 'backup' in __site_roles }}"
+__all_data: "{{ ['postgres', 'backup'] is subset(__site_roles) }}"
 __applies_score: true
 __if_asleep: "{{ 'wakes' if __site_in_cluster else 'goes on' }}"
 __lease_purpose: "a run of {{ 'all roles' if __site_is_whole else __site_roles | join(', ') }}"

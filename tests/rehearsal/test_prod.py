@@ -129,6 +129,7 @@ NOT_WANTED = {
         "Ensure the object storages",
     ],
     "the inputs are complete": [f"slipway.platform.{role} : Stop if the inputs are not complete" for role in ("registry", "ingress", "postgres")],
+    "the playbook names cluster and registry": ["slipway.platform.postgres : Check the settings for the client pod"],
     "the machine's cache has them": ["slipway.platform.secrets : Download the External Secrets definitions"],
     "no service asks for a login": [
         "slipway.platform.ingress : Ensure the image of the login proxy",

@@ -203,7 +203,7 @@ def test_a_restore_of_the_whole_server_forgets_before_it_writes(cluster, listed)
         cluster.api.put("/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/postgres", policy | {"apiVersion": "networking.k8s.io/v1"})
     server = {"metadata": {"namespace": "default"}, "spec": {"template": {"spec": {"containers": [{"image": "postgres"}]}}}}
     params = {"to": "latest", "backups": {}, "server": server, "history": "", "pull_secret_file": "", "namespaces": ["hello"] * listed}
-    store = dict.fromkeys(("Given", "opened", "grant", "pods", "moments"), mock.DEFAULT)
+    store = dict.fromkeys(("Given", "opened", "grant", "pods", "point_in_time"), mock.DEFAULT)
     with mock.patch.multiple(recover, **store, _free_the_claim=mock.Mock(side_effect=InterruptedError)) as patched:
         patched["Given"].of().kubeconfig = cluster.api.kubeconfig(cluster.folder)
         with pytest.raises(InterruptedError):

@@ -107,8 +107,17 @@ def backwards(zoo: Zoo) -> bytes:
     return pki.resigned(zoo.leaf(), zoo.intermediate.key, begins + ends, ends + begins)
 
 
-def unknown_cipher(zoo: Zoo) -> bytes:
-    return key_store(zoo).replace(bytes.fromhex("60864801650304012a"), bytes.fromhex("60864801650304017f"))
+def endless_rounds() -> bytes:
+    """Return an empty PKCS#12 store whose integrity check asks for two billion rounds."""
+
+    def sequence(*parts: bytes) -> bytes:
+        return pki.element(0x30, b"".join(parts))
+
+    data, sha_256 = bytes.fromhex("06092a864886f70d010701"), bytes.fromhex("0609608648016503040201")
+    content = sequence(data, pki.element(0xA0, pki.element(0x04, sequence())))
+    digest = sequence(sequence(sha_256), pki.element(0x04, bytes(32)))
+    integrity = sequence(digest, pki.element(0x04, bytes(8)), pki.element(0x02, b"\x7f\xff\xff\xff"))
+    return sequence(pki.element(0x02, b"\x03"), content, integrity)
 
 
 OTHERS: dict[str, Callable[[Zoo], Options]] = {
@@ -127,7 +136,7 @@ OTHERS: dict[str, Callable[[Zoo], Options]] = {
     "password_needed": lambda zoo: stored(zoo, key_store(zoo)),
     "wrong_password": lambda zoo: stored(zoo, key_store(zoo), password_file=str(zoo.folder / "root.pem")),
     "legacy_encryption": lambda zoo: stored(zoo, key_store(zoo, old=True), password_file=str(zoo.folder / "password")),
-    "unsupported": lambda zoo: stored(zoo, unknown_cipher(zoo)),
+    "unsupported": lambda zoo: stored(zoo, endless_rounds()),
     "revoked": lambda zoo: listed(zoo, "list"),
     "revocation_unknown": lambda zoo: listed(zoo, "refused"),
     "renewal_unknown": lambda zoo: stored(zoo, zoo.leaf().pem) | {"renewal_information": True, "acme_directory": f"http://127.0.0.1:{zoo.ports['refused']}/"},
