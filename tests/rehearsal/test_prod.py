@@ -53,6 +53,11 @@ NOT_WANTED = {
         "Check the pod network",
     ],
     "all services are deployed": ["Add the images of earlier runs to the result"],
+    "the services answer, and all data has backups": [
+        "End the run, since a service fails",
+        "End the run, since a volume has no backup",
+        "Refuse data and images without backups",
+    ],
     "the user can read the state": ["End a check that can't read the state"],
     "the inventory has a single host": ["Leave each environment to one host"],
     "the role eks tells the network": ["Note what the inventory says about a cluster that tells nothing itself"],
