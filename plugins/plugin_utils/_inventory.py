@@ -36,8 +36,14 @@ def judge(arguments: dict[str, Any], variables: Mapping[str, Any], loader: DataL
     misread = [Problem(name, cause) for name, value in settings.items() for cause in _numbers.among({name: value})]
     if misread:
         arguments["settings"] = {name: str(value) for name, value in settings.items()}
-    roles, restoring = arguments.get("roles") or (), bool(arguments.get("restoring"))
-    return lambda others: problems(variables, load_extra_vars(loader), templar, others, roles, misread, restoring)
+    roles = arguments.get("roles") or ()
+    restoring = bool(arguments.get("restoring"))
+
+    def judged(others: Sequence[Problem]) -> list[Problem]:
+        typed = load_extra_vars(loader)
+        return problems(variables, typed, templar, others, roles, misread, restoring)
+
+    return judged
 
 
 def problems(

@@ -119,7 +119,10 @@ def has_database(draft: Draft) -> bool:
     """It may also be one outside: at a URL or a host in a variable, or at an address that is secret."""
     for name, value in draft.given.items():
         roles = {role(name, prefix) for kind in DATABASES for prefix in KINDS[kind].prefixes.split()}
-        if kind_of(value) in DATABASES or (value and "host" in roles) or ("uri" in roles and MARK.fullmatch(value)):
+        is_url = kind_of(value) in DATABASES
+        is_host = bool(value) and "host" in roles
+        is_secret_address = "uri" in roles and bool(MARK.fullmatch(value))
+        if is_url or is_host or is_secret_address:
             return True
     return draft.has(*DATABASES)
 

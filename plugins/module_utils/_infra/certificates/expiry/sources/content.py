@@ -371,7 +371,11 @@ def _chains_of_store(
     key: keys.Key | None,
 ) -> list[tuple[str, tuple[Certificate, ...]]]:
     """Give each server's certificate its issuers. A store without a key is a list of trusted certificates."""
-    leaves = [(alias, each) for alias, each in entries if key and (key.fits(each) or not is_authority(each))]
+
+    def is_leaf(certificate: Certificate) -> bool:
+        return key is not None and (key.fits(certificate) or not is_authority(certificate))
+
+    leaves = [(alias, each) for alias, each in entries if is_leaf(each)]
     others = [entry for entry in entries if entry not in leaves]
     chained = [(alias, _with_issuers(leaf, [each for _, each in others])) for alias, leaf in leaves]
     placed = {each.fingerprint for _, chain in chained for each in chain}
