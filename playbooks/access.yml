@@ -9,7 +9,7 @@
     slipway_stage: access
   tasks:
     - name: Check that no setting is missing
-      ansible.builtin.import_tasks: tasks/opening/settings.yml
+      ansible.builtin.import_tasks: tasks/preflight/settings.yml
 
     - name: Read the names that only score.yaml has
       ansible.builtin.include_tasks: tasks/checks/score.yml

@@ -7,7 +7,7 @@
   vars_files: [vars.yml]
   tasks:
     - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/opening/inventory_only.yml
+      ansible.builtin.import_tasks: tasks/preflight/inventory_only.yml
 
     - name: Create the files of dev, stage, prod and the pipelines
       slipway.platform.project:

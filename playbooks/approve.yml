@@ -26,7 +26,7 @@
     __signs: person
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Find the waiting plan
       slipway.platform.promotion_waiting:

@@ -16,7 +16,7 @@
     __namespace: "{{ lookup('ansible.builtin.vars', 'namespace', default=[slipway_namespace] if __audit_inventory else []) }}"
   tasks:
     - name: Check the inventory and the report, and read the results of the roles
-      ansible.builtin.include_tasks: tasks/opening/report.yml
+      ansible.builtin.include_tasks: tasks/preflight/report.yml
       when: __audit_inventory
 
     - name: Show that the inventory is left out

@@ -13,7 +13,7 @@
     slipway_reads: "{{ list | default(false) | bool }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Create a restore point
@@ -26,7 +26,7 @@
       when: not slipway_reads
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml
       vars:
         __save_point: "{{ point | default(__saved.points[0].name) | default('') if service is not defined and resource is not defined else '' }}"
 

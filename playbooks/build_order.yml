@@ -7,7 +7,7 @@
   vars_files: [vars.yml]
   tasks:
     - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/opening/inventory_only.yml
+      ansible.builtin.import_tasks: tasks/preflight/inventory_only.yml
 
     - name: Build the ordered images
       slipway.platform.image_order:

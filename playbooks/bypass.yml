@@ -21,7 +21,7 @@
     __signs: person
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Attach the bypass to the images
       slipway.platform.promotion_statement:

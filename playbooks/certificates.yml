@@ -74,7 +74,7 @@
       report: "{{ __certificates_dir }}/certificates.json"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Create the folder for the reports
       ansible.builtin.file:

@@ -19,7 +19,7 @@
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Check the source and the masks
@@ -48,4 +48,4 @@
       when: not ansible_check_mode
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

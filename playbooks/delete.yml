@@ -14,7 +14,7 @@
     __unused_delete: {database: "{{ database | default('') }}", volume: "{{ volume | default('') }}"}
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Check that the data is unused
@@ -52,4 +52,4 @@
       vars: {__slipway_deletes: true}
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

@@ -13,7 +13,7 @@
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Find the nodes

@@ -16,7 +16,7 @@
     slipway.platform.promotion_trial: "{{ __promotion.trial }}"
   pre_tasks:
     - name: Check everything, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Wake the environment, with the Lease
       when: __slipway_returned.asleep | length > 0

@@ -12,7 +12,7 @@
     __if_asleep: stops # without the Lease, it can't wake the databases
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Write the dump
       slipway.platform.postgres_dump:

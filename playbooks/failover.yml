@@ -14,7 +14,7 @@
     slipway_stage: failover
   tasks:
     - name: Check that no setting is missing
-      ansible.builtin.import_tasks: tasks/opening/settings.yml
+      ansible.builtin.import_tasks: tasks/preflight/settings.yml
       vars:
         __slipway_checks:
           - that: "{{ service is not defined and resource is not defined and ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0 }}"
@@ -58,7 +58,7 @@
   vars_files: [vars.yml]
   tasks:
     - name: Choose the host that acts
-      ansible.builtin.import_tasks: tasks/opening/one_host.yml
+      ansible.builtin.import_tasks: tasks/preflight/one_host.yml
 
     - name: Show what is left to do
       ansible.builtin.debug:

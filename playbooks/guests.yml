@@ -17,7 +17,7 @@
     slipway_results: [guests_result, ingress_result]
   tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Ensure the inventories and keys
       slipway.platform.guests:
@@ -35,7 +35,7 @@
       ansible.builtin.include_tasks: tasks/ingress.yml
 
     - name: Save the results of the roles
-      ansible.builtin.import_tasks: tasks/ending/save_results.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_results.yml
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

@@ -22,7 +22,7 @@
     slipway_needs: [cluster_result, postgres_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Check the file and the service
@@ -49,4 +49,4 @@
       when: not ansible_check_mode
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

@@ -29,7 +29,7 @@
     slipway.platform.image_import: "{{ __promotion.tagged }}"
   tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/promote.yml
+      ansible.builtin.import_tasks: tasks/preflight/promote.yml
 
     - name: Plan the promotion, and ask every gate
       ansible.builtin.import_tasks: tasks/promote/plan.yml
@@ -64,7 +64,7 @@
       vars: {__slipway_doing: recording}
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml
 
     - name: Show the promoted images
       ansible.builtin.debug:
@@ -75,4 +75,4 @@
       ansible.builtin.import_tasks: tasks/promote/verdict.yml
 
     - name: Check the first backups
-      ansible.builtin.import_tasks: tasks/ending/first_backups.yml
+      ansible.builtin.import_tasks: tasks/finalize/first_backups.yml

@@ -25,7 +25,7 @@
        release_result, backup_result]
   pre_tasks:
     - name: Choose the host that acts
-      ansible.builtin.import_tasks: tasks/opening/one_host.yml
+      ansible.builtin.import_tasks: tasks/preflight/one_host.yml
 
     - name: End this play if a service is named, or a failover has nothing more to do
       ansible.builtin.meta: end_play
@@ -40,7 +40,7 @@
       when: service is not defined
 
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/rebuild.yml
+      ansible.builtin.import_tasks: tasks/preflight/rebuild.yml
 
   tasks:
     - name: Ensure the certificates of the local services
@@ -152,7 +152,7 @@
       when: slipway.conditions.has_backups
 
     - name: Save the results of the roles
-      ansible.builtin.import_tasks: tasks/ending/save_results.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_results.yml
 
     - name: Save the rebuilt environment
       slipway.platform.backup_rebuild:

@@ -31,7 +31,7 @@
     slipway.platform.promotion_waiting: "{{ __promotion.waiting }}"
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     # A misspelt value must not sign the opposite.
     - name: Check the option lift

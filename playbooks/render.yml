@@ -28,7 +28,7 @@
     slipway.platform.image_import: "{{ __promotion.tagged }}"
   pre_tasks:
     - name: Check everything, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Check that the folder is named
       ansible.builtin.assert:

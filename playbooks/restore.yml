@@ -17,14 +17,14 @@
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Choose the host that acts
-      ansible.builtin.import_tasks: tasks/opening/one_host.yml
+      ansible.builtin.import_tasks: tasks/preflight/one_host.yml
 
     - name: End this play if no service is named
       ansible.builtin.meta: end_play
       when: service is not defined
 
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Restore beside the live data, and compare
@@ -94,4 +94,4 @@
           when: __swap.revision | length > 0
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

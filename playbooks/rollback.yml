@@ -32,7 +32,7 @@
       migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/rollback.yml
+      ansible.builtin.import_tasks: tasks/preflight/rollback.yml
 
     - name: Check that runs release the services
       ansible.builtin.assert:
@@ -98,4 +98,4 @@
       vars: {__slipway_foretells: true}
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

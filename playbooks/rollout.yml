@@ -16,7 +16,7 @@
     __built_in: "{{ registry_result.host | default('') }}"
   pre_tasks:
     - name: Take the Lease, unless a person decides about the rollout
-      ansible.builtin.import_tasks: tasks/opening/rollout.yml
+      ansible.builtin.import_tasks: tasks/preflight/rollout.yml
 
   tasks:
     - name: Stop if the environment sleeps, since it then has no rollout
@@ -59,7 +59,7 @@
       when: __release is changed # noqa: no-handler
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml
 
     - name: Show the result
       ansible.builtin.debug:

@@ -13,7 +13,7 @@
     slipway_needs: [cluster_result, postgres_result]
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
   tasks:
     - name: Check that the secret store can take the new passwords
@@ -43,4 +43,4 @@
       vars: {__slipway_foretells: true}
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

@@ -23,7 +23,7 @@
     release_services: "{{ slipway.services | selectattr('name', 'in', __slipway_running.services) }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Check the steps
       ansible.builtin.assert:
@@ -63,4 +63,4 @@
         msg: "{{ __slipway_authority.ca_file }}: serial {{ __slipway_authority.authority.serial }}, until {{ __slipway_authority.authority.not_after }}"
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml

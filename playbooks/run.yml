@@ -22,7 +22,7 @@
     __if_asleep: stops # without the Lease, it can't wake the services
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Check the command and the service
       slipway.platform.one_off:

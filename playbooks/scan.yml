@@ -12,7 +12,7 @@
     slipway_reads: true
   tasks:
     - name: Check the inventory and the report, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/report.yml
+      ansible.builtin.import_tasks: tasks/preflight/report.yml
 
     - name: Read the services
       ansible.builtin.import_tasks: tasks/checks/score_of_checkout.yml

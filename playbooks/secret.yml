@@ -29,7 +29,7 @@
     __delivers: "{{ __reaches_pods and not ansible_check_mode }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Check the options
       ansible.builtin.assert:
@@ -113,7 +113,7 @@
       when: __delivers
       block:
         - name: Save the result of the role
-          ansible.builtin.import_tasks: tasks/ending/save_results.yml
+          ansible.builtin.import_tasks: tasks/finalize/save_results.yml
 
         - name: Ensure the pods that use it
           slipway.platform.own_secret_restart:
@@ -136,7 +136,7 @@
       when: ansible_check_mode and __set.changed and not __unsets and __reaches_pods
 
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/ending/save_state.yml
+      ansible.builtin.import_tasks: tasks/finalize/save_state.yml
 
     - name: Show the result
       ansible.builtin.debug:

@@ -10,7 +10,7 @@
     __scope_purpose: foresee
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Take the neighbours of a single service as they run
       ansible.builtin.import_tasks: tasks/state/serving.yml

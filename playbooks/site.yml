@@ -6,7 +6,7 @@
 # To run a migration that has completed before: -e migrate_again=SERVICE
 # To give the images a further tag, by which promote.yml finds them all: -e tag=commit-1a2b3c4d5e6f
 #
-# tasks/<role>.yml calls a role with its inputs. tasks/opening/site.yml lists the checks before the first change.
+# tasks/<role>.yml calls a role with its inputs. tasks/preflight/site.yml lists the checks before the first change.
 - name: Build the images from source
   hosts: all
   gather_facts: false
@@ -18,11 +18,11 @@
     slipway_results: [registry_result, image_result]
   pre_tasks:
     - name: Choose the host that acts
-      ansible.builtin.import_tasks: tasks/opening/one_host.yml
+      ansible.builtin.import_tasks: tasks/preflight/one_host.yml
       tags: always
 
     - name: Check everything, and take the Lease
-      ansible.builtin.include_tasks: tasks/opening/stage.yml
+      ansible.builtin.include_tasks: tasks/preflight/stage.yml
       tags: always
 
   tasks:
@@ -51,7 +51,7 @@
 
     - name: Save the results of the roles
       ansible.builtin.include_tasks:
-        file: tasks/ending/save_results.yml
+        file: tasks/finalize/save_results.yml
         apply: {tags: always}
       tags: always
 
@@ -68,11 +68,11 @@
        backup_result]
   pre_tasks:
     - name: Choose the host that acts
-      ansible.builtin.import_tasks: tasks/opening/one_host.yml
+      ansible.builtin.import_tasks: tasks/preflight/one_host.yml
       tags: always
 
     - name: Begin the stage
-      ansible.builtin.include_tasks: tasks/opening/stage.yml
+      ansible.builtin.include_tasks: tasks/preflight/stage.yml
       tags: always
 
   tasks:
@@ -159,7 +159,7 @@
       ansible.builtin.import_tasks: tasks/checks/monitoring.yml
 
     - name: Save the results and the applied settings
-      ansible.builtin.include_tasks: tasks/ending/provisioning.yml
+      ansible.builtin.include_tasks: tasks/finalize/provisioning.yml
       tags: always
 
 - name: Deploy the services
@@ -174,11 +174,11 @@
     __release_tag: "{{ tag | default('') }}"
   pre_tasks:
     - name: Choose the host that acts
-      ansible.builtin.import_tasks: tasks/opening/one_host.yml
+      ansible.builtin.import_tasks: tasks/preflight/one_host.yml
       tags: always
 
     - name: Begin the stage
-      ansible.builtin.include_tasks: tasks/opening/stage.yml
+      ansible.builtin.include_tasks: tasks/preflight/stage.yml
       tags: always
 
   tasks:
@@ -216,14 +216,14 @@
 
         - name: Save the results of the roles
           ansible.builtin.include_tasks:
-            file: tasks/ending/save_results.yml
+            file: tasks/finalize/save_results.yml
             apply: {tags: always}
           tags: always
       always:
         # A failed release may have used new secrets, too.
         - name: Save the secrets and records
-          ansible.builtin.import_tasks: tasks/ending/save_state.yml
+          ansible.builtin.import_tasks: tasks/finalize/save_state.yml
           tags: always
 
     - name: Show the summary, and check the answers and the first backups
-      ansible.builtin.import_tasks: tasks/ending/summary.yml
+      ansible.builtin.import_tasks: tasks/finalize/summary.yml

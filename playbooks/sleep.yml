@@ -14,7 +14,7 @@
     __scheduled: "{{ scheduled | default(false) | string | lower in ['true', 'yes'] }}"
   pre_tasks:
     - name: Read the results of the roles, and check inventory and machine
-      ansible.builtin.import_tasks: tasks/opening/without_lease.yml
+      ansible.builtin.import_tasks: tasks/preflight/without_lease.yml
 
     - name: Check the options of the sleep
       ansible.builtin.assert:

@@ -14,7 +14,7 @@
     slipway_stage: teardown
   pre_tasks:
     - name: Check and lock the environment
-      ansible.builtin.import_tasks: tasks/opening/teardown.yml
+      ansible.builtin.import_tasks: tasks/preflight/teardown.yml
 
   tasks:
     - name: Remove the guests of the embedded cluster, or ask before this guest goes

@@ -9,7 +9,7 @@
   vars_files: [vars.yml]
   tasks:
     - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/opening/inventory_only.yml
+      ansible.builtin.import_tasks: tasks/preflight/inventory_only.yml
 
     - name: Ensure the generated files and the pins
       slipway.platform.project:

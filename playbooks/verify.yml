@@ -17,7 +17,7 @@
     __synced: "{{ __running.synced | union(__afterwards.synced) | sort }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.import_tasks: tasks/opening/full.yml
+      ansible.builtin.import_tasks: tasks/preflight/full.yml
 
     - name: Check that there is a service to verify
       ansible.builtin.assert:

@@ -12,7 +12,7 @@
     __lists_plans: true
   tasks:
     - name: Check the inventory, and read the results of the roles
-      ansible.builtin.import_tasks: tasks/opening/quick.yml
+      ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Read the waiting promotions
       slipway.platform.promotion_waiting:

@@ -10,7 +10,7 @@
     slipway_needs: [cluster_result]
   pre_tasks:
     - name: Read the results of the roles, and check inventory and machine
-      ansible.builtin.import_tasks: tasks/opening/without_lease.yml
+      ansible.builtin.import_tasks: tasks/preflight/without_lease.yml
 
     - name: Take the Lease
       ansible.builtin.import_tasks: tasks/state/lease.yml

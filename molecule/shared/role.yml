@@ -42,7 +42,7 @@
   when: molecule_role == 'kind'
 
 - name: Save the result of the role
-  ansible.builtin.include_tasks: ../../playbooks/tasks/ending/save_results.yml
+  ansible.builtin.include_tasks: ../../playbooks/tasks/finalize/save_results.yml
   vars:
     slipway_results: ["{{ molecule_role }}_result"]
     registry_aws_result: "{{ registry_result }}"

@@ -50,7 +50,7 @@
 # If the chart fails next, a run without the option must know what to undo.
 - name: Save the owner of the DNS records
   ansible.builtin.include_tasks:
-    file: "{{ __tasks }}/ending/save_results.yml"
+    file: "{{ __tasks }}/finalize/save_results.yml"
     apply: {tags: ingress}
   vars:
     slipway_results: [ingress_result]

@@ -8,7 +8,7 @@
     group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
   tasks:
     - name: Check the settings and estimate the cost
-      ansible.builtin.include_tasks: ../../playbooks/tasks/opening/site.yml
+      ansible.builtin.include_tasks: ../../playbooks/tasks/preflight/site.yml
       vars:
         slipway_stage: build # the first stage of site.yml, which needs no cluster
         __only_stages: [build]

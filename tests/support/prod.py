@@ -99,7 +99,7 @@ class Prod:
         registry = {"host": self.host, "ca_file": self.ca_file, "auth_file": "", "pull_secret_file": ""}
         results = {"registry": registry, "postgres": {"bindings": []}, "secrets": {"provider": "local", "delivered": []}, "ingress": GATEWAY}
         root = self.checkout()
-        task = {"ansible.builtin.import_tasks": str(CHECKOUT / "playbooks/tasks/ending/save_results.yml")}
+        task = {"ansible.builtin.import_tasks": str(CHECKOUT / "playbooks/tasks/finalize/save_results.yml")}
         facts = {f"{role}_result": result for role, result in results.items()}
         play = {"hosts": "all", "gather_facts": False, "vars_files": [str(CHECKOUT / "playbooks/vars.yml")], "vars": {**facts, "slipway_results": list(facts)}}
         (root / "play.yml").write_text(json.dumps([{**play, "tasks": [task]}]))

@@ -23,7 +23,7 @@ ANSWERS = [{"service": name, "verdict": name} for name in ("good", "unknown", "b
 )
 def test_only_a_bad_answer_of_the_checkout_fails_the_run(answers, kept, fails):
     loader = DataLoader()
-    file = CHECKOUT / "playbooks/tasks/ending/failing_services.yml"
+    file = CHECKOUT / "playbooks/tasks/finalize/failing_services.yml"
     [task] = loader.load_from_file(str(file), trusted_as_template=True)
     templar = Templar(loader, variables={"__answers": answers, "slipway": {"kept": kept}, **task["vars"]})
     assert templar.evaluate_conditional(task["when"]) == fails

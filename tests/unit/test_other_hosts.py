@@ -14,7 +14,7 @@ from support.playbooks import ansible_playbook
 from support.steps import FOLDER
 from support.tree import CHECKOUT, load_yaml
 
-ONE_HOST = CHECKOUT / "playbooks/tasks/opening/one_host.yml"
+ONE_HOST = CHECKOUT / "playbooks/tasks/preflight/one_host.yml"
 SERVERS = "[web]\nweb1\nweb2\n"
 EVERYWHERE = "[all:vars]\nslipway_environment=prod\n"
 

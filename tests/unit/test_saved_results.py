@@ -9,7 +9,7 @@ from support.tree import CHECKOUT, load_yaml
 
 
 def test_only_a_real_run_counts_another_result_as_a_change(tmp_path):
-    saving = load_yaml(CHECKOUT / "playbooks/tasks/ending/save_results.yml")[0]
+    saving = load_yaml(CHECKOUT / "playbooks/tasks/finalize/save_results.yml")[0]
     given = {"slipway_state_dir": str(tmp_path), "slipway_results": ["kind_result"], "slipway": {"server_results": []}}
     play = {"hosts": "all", "gather_facts": False, "vars": given, "tasks": [saving]}
     (tmp_path / "play.yml").write_text(json.dumps([play]))

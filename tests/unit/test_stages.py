@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every play imports one of the openings, and saves what it has changed."""
+"""Every play imports one of the preflights, and saves what it has changed."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from support.tree import CHECKOUT, load_yaml
 Task = dict[str, Any]
 
 PLAYBOOKS = CHECKOUT / "playbooks"
-FULL, END, RESULTS = "opening/full.yml", "ending/save_state.yml", "ending/save_results.yml"
+FULL, END, RESULTS = "preflight/full.yml", "finalize/save_state.yml", "finalize/save_results.yml"
 READ = "state/read_results.yml"
-LOCKING = (FULL, *(f"opening/{name}.yml" for name in ("promote", "rebuild", "rollback", "rollout", "stage")))
-WITHOUT_LEASE = tuple(f"opening/{name}.yml" for name in ("quick", "report", "settings", "teardown", "without_lease"))
-OPENINGS = (*LOCKING, *WITHOUT_LEASE)
+LOCKING = (FULL, *(f"preflight/{name}.yml" for name in ("promote", "rebuild", "rollback", "rollout", "stage")))
+WITHOUT_LEASE = tuple(f"preflight/{name}.yml" for name in ("quick", "report", "settings", "teardown", "without_lease"))
+PREFLIGHTS = (*LOCKING, *WITHOUT_LEASE)
 SAVE_NO_STATE = {
     "build": "it may have no cluster yet, and the next stage saves the CA and the images",
     "rebuild": "the last step of backup_rebuild saves",
@@ -52,7 +52,7 @@ BEFORE_ANY_CHANGE = {
     "Stop if the environment sleeps, since it then has no rollout",
 }
 """Tasks that may end a play without saving."""
-OWN_STEPS = {READ, "checks/preflight.yml", "opening/existing.yml", "opening/inventory_only.yml"}
+OWN_STEPS = {READ, "checks/requirements.yml", "preflight/existing.yml", "preflight/inventory_only.yml"}
 OWN_MODULES = {"preflight", "results", "results_info", "backup_state"}
 READERS = re.compile(r"\w+_info|\w+_status|summary|aws_estimate|preflight|external_dns_records|promotion_(waiting|verdict)")
 
@@ -102,18 +102,18 @@ def faults(path: Path, play: Task) -> Iterator[str]:
     if not stage:
         yield "set slipway_stage in the play's vars"
         return
-    found = [(name, task) for name, task in steps(path, own_tasks(play), (*OPENINGS, END)) if name]
+    found = [(name, task) for name, task in steps(path, own_tasks(play), (*PREFLIGHTS, END)) if name]
     names = [name for name, _ in found]
-    opening = next((name for name in names if name not in ("end_play", "opening/one_host.yml")), "")
-    if opening not in OPENINGS:
-        yield f"import an opening, such as tasks/{FULL}, before any module"
-    elif opening not in LOCKING:
+    preflight = next((name for name in names if name not in ("end_play", "preflight/one_host.yml")), "")
+    if preflight not in PREFLIGHTS:
+        yield f"import a preflight, such as tasks/{FULL}, before any module"
+    elif preflight not in LOCKING:
         if END in names and stage != "teardown":  # it takes the Lease itself, and saves before it removes anything
             yield f"import tasks/{FULL}: without the Lease, a play may save what another run has half done"
     elif stage not in SAVE_NO_STATE:
-        yield from _unsaved(found[names.index(opening) :])
+        yield from _unsaved(found[names.index(preflight) :])
     in_files = [load_yaml(PLAYBOOKS / file) for file in play.get("vars_files", ())]
-    if opening in LOCKING and not any("__if_asleep" in variables for variables in (play["vars"], *in_files)):
+    if preflight in LOCKING and not any("__if_asleep" in variables for variables in (play["vars"], *in_files)):
         yield "set __if_asleep in the play's vars: wakes, stops or goes on"
     yield from _own_ways(path, play)
     yield from _forgotten_results(path, play, stage)
@@ -136,7 +136,7 @@ def _unsaved(found: list[tuple[str, Task]]) -> Iterator[str]:
 def _own_ways(path: Path, play: Task) -> Iterator[str]:
     for task in own_tasks(play):
         if OWN_STEPS.intersection(map(short, brought_in(path, task))) or module(task) in OWN_MODULES:
-            yield f"remove «{task['name']}», and import the opening or the ending that has it"
+            yield f"remove «{task['name']}», and import the file of tasks/preflight or tasks/finalize that has it"
 
 
 def _forgotten_results(path: Path, play: Task, stage: str) -> Iterator[str]:
@@ -148,7 +148,7 @@ def _forgotten_results(path: Path, play: Task, stage: str) -> Iterator[str]:
         yield f"list the results of its roles in slipway_results, and import tasks/{RESULTS} after them"
 
 
-def test_every_play_has_an_opening_and_saves_its_changes() -> None:
+def test_every_play_has_a_preflight_and_saves_its_changes() -> None:
     plays = [(path, play) for path, play in PLAYS if play["name"] not in WITHOUT_ENVIRONMENT]
     found = [f"playbooks/{path.name}: {fault}" for path, play in plays for fault in faults(path, play)]
     assert not found, "\n".join(found)
@@ -158,10 +158,10 @@ def test_every_play_has_an_opening_and_saves_its_changes() -> None:
 @pytest.mark.parametrize(
     ("at", "task", "fix"),
     [
-        (0, None, "import an opening"),
+        (0, None, "import a preflight"),
         (-1, None, f"import tasks/{END}"),
-        (0, {"slipway.platform.lease": {}}, "import an opening"),
-        (0, {"ansible.builtin.import_tasks": "tasks/opening/quick.yml"}, f"import tasks/{FULL}"),
+        (0, {"slipway.platform.lease": {}}, "import a preflight"),
+        (0, {"ansible.builtin.import_tasks": "tasks/preflight/quick.yml"}, f"import tasks/{FULL}"),
         (99, {"slipway.platform.k8s_apply": {}}, f"move «New» before tasks/{END}"),
         (-1, {"ansible.builtin.meta": "end_play"}, f"import tasks/{END} before «New»"),
         (1, {"ansible.builtin.import_tasks": f"tasks/{READ}"}, "remove «New»"),
@@ -184,7 +184,7 @@ def test_a_play_that_goes_its_own_way_is_told_the_fix(at: int, task: Task | None
 def test_every_play_learns_of_the_sleep() -> None:
     """The results say that the environment sleeps, and lease.yml wakes it. A failover goes on with a rebuild."""
     outside = {stage for stage in STAGES if READ not in reached(stage)}
-    assert outside <= {"access", "failover"}, "import an opening that reads the results"
+    assert outside <= {"access", "failover"}, "import a preflight that reads the results"
 
 
 def test_a_verb_that_only_reads_takes_no_lease_and_saves_nothing() -> None:

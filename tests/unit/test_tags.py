@@ -92,13 +92,13 @@ def test_the_stages_reach_the_selected_roles(printed, seed):
     assert reached == set(CommandLine(tags, skipped).roles), (tags, skipped)
 
 
-def test_every_task_has_a_tag_and_a_single_role_has_the_whole_opening(printed):
+def test_every_task_has_a_tag_and_a_single_role_has_the_whole_preflight(printed):
     everything = printed(["all"])
     assert printed(["tagged"]) == everything
     assert printed(list(TAKES)) == everything
-    opening = everything[: everything.index("Note the start time of the stage") + 1]
-    assert "Take the Lease of the environment" in opening
-    assert printed(["s3"])[: len(opening)] == opening
+    preflight = everything[: everything.index("Note the start time of the stage") + 1]
+    assert "Take the Lease of the environment" in preflight
+    assert printed(["s3"])[: len(preflight)] == preflight
 
 
 def test_ansible_finds_the_files_of_the_other_playbooks(printed):
@@ -107,7 +107,7 @@ def test_ansible_finds_the_files_of_the_other_playbooks(printed):
         assert printed(["all"], playbook=f"{playbook}.yml")
 
 
-def test_the_list_of_a_single_role_has_a_short_opening_and_ending():
+def test_the_list_of_a_single_role_has_few_preflight_and_finalize_tasks():
     listed = ansible_playbook("-i", "local", "site.yml", "--tags", "postgres", "--list-tasks").stdout
     tasks = re.findall(r"^ {6}(\S.*)\tTAGS: \[(.*)\]", listed, re.MULTILINE)
     assert "slipway.platform.postgres : Ensure the server in the cluster" in dict(tasks)

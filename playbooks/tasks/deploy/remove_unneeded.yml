@@ -1,7 +1,7 @@
 ---
 # Runs those roles again that have kept something for an earlier revision. The release is complete, also if a role fails now.
 - name: Save the release
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
 
 - name: Ensure the gateway again
   ansible.builtin.include_tasks: "{{ __tasks }}/ingress.yml"
@@ -29,6 +29,6 @@
   when: "'charts' in slipway.keeping"
 
 - name: Save their results
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
   vars:
     slipway_results: [ingress_result, postgres_result, secrets_result, charts_result, observability_result]

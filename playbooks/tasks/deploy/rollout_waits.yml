@@ -12,10 +12,10 @@
          else 'run: ' ~ lookup('slipway.platform.playbook_command', 'rollout') }}
 
 - name: Save the secrets and records
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
   when: slipway_stage != 'rollout'
 
 - name: Stop until the rollout continues
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/not_yet.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/not_yet.yml"
   vars:
     __next_time: "{{ __waits.next_time }}"

@@ -62,7 +62,7 @@
     label: "{{ item.arn | default(item.name) }}"
 
 - name: Save the results of the roles
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
 
 - name: Check that the new certificates are served
   slipway.platform.certificate_expiry_info:
@@ -91,4 +91,4 @@
   when: ansible_check_mode and __chosen | length > 0
 
 - name: Save the secrets and records
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"

@@ -33,4 +33,4 @@
   ansible.builtin.include_tasks: "{{ __tasks }}/release.yml"
 
 - name: Save the results of the roles
-  ansible.builtin.include_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/finalize/save_results.yml"

@@ -1,5 +1,5 @@
 ---
-# The service specs are in the registry, so the opening could only take those of the checkout.
+# The service specs are in the registry, so the preflight could only take those of the checkout.
 - name: Find the registry
   ansible.builtin.include_tasks:
     file: "{{ __tasks }}/registry.yml"

@@ -1,7 +1,7 @@
 ---
 # After every gate has allowed the promotion: site.yml without building and releasing the services.
 - name: Check that this machine can provision
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/preflight.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/requirements.yml"
   vars:
     __first_check:
       roles: "{{ __applied_roles }}"
@@ -33,15 +33,15 @@
     keep: "{{ __promotion.plan_file }}"
 
 - name: Save the results of the roles
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
   vars:
     slipway_results:
       [registry_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result, backup_result]
 
 - name: Record the applied settings
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/record_settings.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/record_settings.yml"
 
 # The release may fail after it has used them. A new secret changes a result.
 - name: Save the new secrets
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
   when: __slipway_ended is changed # noqa: no-handler

@@ -16,7 +16,7 @@
   ansible.builtin.include_tasks: "{{ __tasks }}/release.yml"
 
 - name: Save the result of the role
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
 
 # Others pull by this tag, and it can't move, so only a release that succeeded gets it. The moving tags follow what runs.
 - name: Add the tag of the version

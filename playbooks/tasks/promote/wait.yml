@@ -18,11 +18,11 @@
   when: __plan.outcome == 'deny'
 
 - name: Save the waiting plan
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
   when: __plan.outcome == 'defer' and not ansible_check_mode
 
 - name: Stop if a gate defers the promotion
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/not_yet.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/not_yet.yml"
   vars:
     __next_time: "{{ __plan.next_time }}"
   when: __plan.outcome == 'defer'

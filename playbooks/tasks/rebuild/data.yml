@@ -21,7 +21,7 @@
 
 # A repeated run needs them to tell which data is there.
 - name: Save the results of the roles
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
 
 - name: Bring back the data of the services
   slipway.platform.backup_rebuild:

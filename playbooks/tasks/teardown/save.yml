@@ -13,7 +13,7 @@
       when: __slipway_returned.asleep | length > 0 and not ansible_check_mode
 
     - name: Create the last restore point
-      ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
       when: __teardown_saves and not (ansible_check_mode and __slipway_returned.asleep)
       vars:
         __save_before: teardown

@@ -35,7 +35,7 @@ def test_a_playbook_chooses_its_exit_status(tmp_path: Path, deferred: bool, fail
 
 def test_later_plays_do_not_run_while_a_release_waits(tmp_path):
     tasks = CHECKOUT / "playbooks/tasks"
-    waiting = [{"ansible.builtin.import_tasks": str(tasks / "ending/not_yet.yml"), "vars": {"__next_time": "noon"}}]
+    waiting = [{"ansible.builtin.import_tasks": str(tasks / "finalize/not_yet.yml"), "vars": {"__next_time": "noon"}}]
     later = [{"ansible.builtin.debug": {"msg": "the version is out"}}]
     plays = [{"hosts": "all", "gather_facts": False, "tasks": own} for own in (waiting, later)]
     (tmp_path / "play.yml").write_text(yaml.safe_dump(plays))

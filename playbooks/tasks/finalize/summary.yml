@@ -20,9 +20,9 @@
   tags: release
 
 - name: Check the answers of the checkout's services
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/failing_services.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/failing_services.yml"
   tags: release
 
 - name: Check the first backups
-  ansible.builtin.import_tasks: "{{ __tasks }}/ending/first_backups.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/finalize/first_backups.yml"
   tags: backup

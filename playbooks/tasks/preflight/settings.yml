@@ -1,7 +1,7 @@
 ---
 # For playbooks that need all settings, but nothing of this machine. The caller may add __slipway_checks.
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
 - name: Check the inventory
   slipway.platform.preflight:

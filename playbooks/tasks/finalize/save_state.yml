@@ -1,5 +1,5 @@
 ---
-# The ending of a play that changes secrets, records or a release. The caller may set __save_point, or __save_before.
+# Finalize a play that changes secrets, records or a release. The caller may set __save_point, or __save_before.
 # A failure stops the run, unless the cluster pulls its state and may be out of reach, or __save_required is false.
 - name: Save the secrets, records and images to the backups
   slipway.platform.backup_state:

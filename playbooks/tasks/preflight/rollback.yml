@@ -1,14 +1,14 @@
 ---
 # A rollback must never wait for the backup storage, the gateway or the registries of others.
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
 - name: Read the results of earlier runs
   ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
   when: slipway_state_dir is defined
 
 - name: Check inventory and machine
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/preflight.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/requirements.yml"
   vars:
     __first_check: {may_take_over: true}
     __restores: true

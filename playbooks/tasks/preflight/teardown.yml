@@ -1,6 +1,6 @@
 ---
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
 - name: Check that Slipway created the cluster
   ansible.builtin.assert:

@@ -3,14 +3,14 @@
   tags: always
   block:
     - name: Save the results of the roles
-      ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_results.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
 
     - name: Record the applied settings
-      ansible.builtin.import_tasks: "{{ __tasks }}/ending/record_settings.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/finalize/record_settings.yml"
       vars: {__applied_roles: "{{ __site_roles }}"}
       when: __provisions_in_cluster
 
     # The next stage saves after its release.
     - name: Save the secrets and records
-      ansible.builtin.import_tasks: "{{ __tasks }}/ending/save_state.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
       when: "'deploy' not in __site_stages"

@@ -4,7 +4,7 @@
   tags: always
   block:
     - name: Check everything, take the Lease, and read the services
-      ansible.builtin.include_tasks: "{{ __tasks }}/opening/site.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/preflight/site.yml"
       when: slipway_stage == __site_stages | first
 
     - name: Take the Lease, if the cluster did not answer in an earlier stage

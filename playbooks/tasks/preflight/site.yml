@@ -5,7 +5,7 @@
   when: slipway_state_dir is defined and not slipway.state_is_forbidden
 
 - name: Check inventory and machine
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/preflight.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/requirements.yml"
   vars:
     __first_check:
       roles: "{{ __site_roles }}"
@@ -15,7 +15,7 @@
       mounts_backups: "{{ 'provision' in __site_stages }}"
 
 - name: End a check that can't read the state
-  ansible.builtin.include_tasks: "{{ __tasks }}/opening/without_state.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/preflight/without_state.yml"
   when: slipway.state_is_forbidden
 
 - name: Name the namespace that may read the metrics

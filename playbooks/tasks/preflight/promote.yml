@@ -1,14 +1,14 @@
 ---
 # The checks of promote.yml before it plans. Any machine can make a plan; promote/provision.yml checks for more.
 - name: Choose the host that acts
-  ansible.builtin.import_tasks: "{{ __tasks }}/opening/one_host.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
 - name: Read the results of earlier runs
   ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
   when: slipway_state_dir is defined
 
 - name: Check inventory and machine
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/preflight.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/requirements.yml"
   vars:
     __further_problems: "{{ lookup('slipway.platform.promotion', 'first') }}"
     __first_check:

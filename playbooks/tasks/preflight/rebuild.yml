@@ -5,7 +5,7 @@
   when: slipway_state_dir is defined
 
 - name: Check inventory and machine
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/preflight.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/requirements.yml"
   vars:
     __first_check: {roles: "{{ slipway.roles }}", prerequisites: [cluster, account, backups], mounts_backups: true}
 

@@ -5,7 +5,7 @@
   when: slipway_state_dir is defined
 
 - name: Check inventory and machine
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/preflight.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/checks/requirements.yml"
 
 - name: Name the namespace that may read the metrics
   ansible.builtin.import_tasks: "{{ __tasks }}/state/scrapers.yml"

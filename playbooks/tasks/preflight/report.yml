@@ -1,7 +1,7 @@
 ---
 # For playbooks that read an environment and write a report about it.
 - name: Check the inventory, and read the results of the roles
-  ansible.builtin.import_tasks: "{{ __tasks }}/opening/quick.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/preflight/quick.yml"
 
 - name: Check that the cluster is known
   ansible.builtin.assert:
