@@ -98,6 +98,12 @@ situations:
     defence: The job refuses a source that has become empty; each restore is compared with the hashes from the source
     tests: ["restic::test_an_empty_folder_fails_and_expires_nothing", "restic::test_a_snapshot_that_lacks_a_file_is_damage"]
 
+  - what: A database writes while its files are saved, and the copy is torn
+    defence: The job copies the changing files as they were at one instant, or fails
+    tests:
+      - restic::test_the_files_of_a_busy_postgresql_return_sound
+      - restic::test_a_point_with_changing_files_fails_its_job_and_expires_nothing
+
   - what: A dump fails or loses its end, and counts as a success
     seen: ["k8up#910", "k8up#1109", "DBackup#154"]
     defence: The job checks the status and the last line, and expires nothing; a restore compares the rows

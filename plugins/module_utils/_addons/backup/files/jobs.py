@@ -158,7 +158,7 @@ class Jobs:
     @contextmanager
     def holding(self, part: BackupTarget, source: Source, label: str) -> Iterator[Programs]:
         """Yield the way to run programs in a pod that has the data. The pod ends with the block, also after SIGKILL."""
-        work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold"})
+        work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold", **_may_change(part)})
         kubectl = Kubectl.find(self.context.kubeconfig, part.namespace, self.context.progress)
         delete = shlex.join(kubectl.argv("delete", "job", work.name, "--ignore-not-found", "--cascade=foreground", "--timeout=60s"))
         with afterwards(delete, lambda: self.context.progress(f"the Job {work.name} may still exist; delete it with: {delete}")):
@@ -192,8 +192,7 @@ class Jobs:
     def _work_to_save(self, job: str, part: BackupTarget, source: Source, name: str, check_mode: bool = False) -> Work:
         keep = self.context.store.given.settings.keep.total_seconds()
         task: dict[str, Any] = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
-        if may_change := part.declared.get("may_change"):
-            task["may_change"] = list(may_change)
+        task |= _may_change(part)
         return self._work(job, part.namespace, part, source, task, access.grant(self.context.store, part.namespace, repository(part), check_mode=check_mode))
 
     def _work(self, name: str, namespace: str, part: BackupTarget, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
@@ -246,6 +245,11 @@ class Jobs:
     def _remove(self, namespace: str, name: str) -> None:
         self.client.delete(JOB, namespace, name)
         self.until_none(lambda: self.client.find(POD, namespace, f"{labels.INSTANCE}={name}"))
+
+
+def _may_change(part: BackupTarget) -> dict[str, list[str]]:
+    patterns = part.declared.get("may_change")
+    return {"may_change": list(patterns)} if patterns else {}
 
 
 def _scheduled_name(part: BackupTarget) -> str:

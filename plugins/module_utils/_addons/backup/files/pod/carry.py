@@ -10,15 +10,17 @@ import subprocess
 import sys
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import listing, mysql, redis, sqlite
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import catch_up, listing, mysql, redis, sqlite
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.points import DATA
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.steps import Task
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 
 _TAR = ("tar", "--format=pax", "--numeric-owner", "--xattrs", "--xattrs-include=user.*", "--file=-")
 _CHANGED = 1  # the exit status of tar if a file changed while it was read
-_COPIES = ".slipway-sqlite"  # in the stream, and in the new volume until they are in place
+_RECORD = ".slipway-record"
+"""Has the copies of busy files: in the stream, and in the new volume until they are in place."""
 
 
 def send(task: Task) -> None:
@@ -27,16 +29,21 @@ def send(task: Task) -> None:
         mysql.dump(task.server, folder / mysql.FILE)
     elif task.method == "redis":
         redis.copy(task.volume, folder)
-    before = task.scratch("before") / "files"
-    listing.write(before, listing.walk(folder))
+    clock, before, record = Clock(), task.scratch("before") / listing.FILE, task.scratch(_RECORD)
+    since = listing.mapped_since(clock.now())
+    listing.write(before, listing.hashed(folder))
     # The folder itself is left out: on a new volume, it belongs to root.
     _archive(folder, [each.name for each in folder.iterdir() if each.name != listing.LOST])
-    databases = sqlite.Copies(folder, task.scratch(_COPIES))
-    databases.take(listing.read(before))
+    after = before.with_name("after")
+    listing.write(after, listing.settled(folder, listing.read(before), since))
+    databases = sqlite.Copies(folder, record / sqlite.FOLDER)
+    databases.take(listing.read(after))
     if databases.missed:
         raise CommandFailed(f"SQLite gave no sound copy of {min(databases.missed)!r}: try again, or stop its program")
-    if databases.copied:
-        _archive(databases.folder.parent, [_COPIES])
+    listing.write(record / listing.FILE, databases.listed(listing.read(after)))
+    if obstacle := catch_up.if_needed(record, databases, task.accepts, since, clock):
+        raise CommandFailed(f"files kept changing; {obstacle}: try again, or stop their program")
+    _archive(record.parent, [_RECORD])
 
 
 def _archive(folder: Path, entries: list[str]) -> None:
@@ -48,9 +55,8 @@ def _archive(folder: Path, entries: list[str]) -> None:
 def receive(task: Task) -> None:
     folder = task.scratch(DATA) if task.method == "mysql" else task.volume
     _run([*_TAR, "--extract", "--same-permissions", "--ignore-zeros"], folder, "not all files could be written")
-    if (folder / _COPIES).is_dir():
-        sqlite.place(folder / _COPIES, folder)
-        shutil.rmtree(folder / _COPIES)
+    catch_up.place(folder / _RECORD, folder)
+    shutil.rmtree(folder / _RECORD)
     if task.method == "mysql":
         mysql.load(task.server, folder / mysql.FILE)
 

@@ -10,20 +10,30 @@ import json
 import os
 import stat
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 
+FILE = "files.jsonl"
+"""In a record: the listing of the source."""
 LOST = "lost+found"
 """Belongs to the file system, and only root may read it."""
 MOVING = "moving"
 """Stands for the hash of an entry that changed during the save."""
+NO_STATE = "0 0 0"
+"""No live file has this state, so the next pass reads the file anew."""
+REPLACED = " replaced"
+"""Ends the state of a file whose content in restic's snapshot is outdated."""
 Summary = dict[str, tuple[int, str]]
 """The number of files or rows, and their hash, by folder or table."""
 
 _GONE = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP, errno.ESTALE, errno.EISDIR)
+_MAPPED = timedelta(minutes=5)
+"""The kernel notes a write to a mapped file only when the page is clean again, which takes about 30 seconds."""
 _FOLDERS = 100  # in a summary; the others share an item
 
 
@@ -39,6 +49,10 @@ class Entry(NamedTuple):
     @property
     def inode(self) -> str:
         return self.state.partition(" ")[0]
+
+    @property
+    def changed_ns(self) -> int:
+        return int(self.state.split()[2])
 
 
 def walk(root: Path) -> Iterator[Entry]:
@@ -59,7 +73,8 @@ def hashed(root: Path, known: Iterable[Entry] = ()) -> Iterator[Entry]:
     """Yield all entries with their hashes. Read only those whose state differs from the ``known`` one."""
     for now, then in paired(walk(root), known):
         if now:
-            yield then if then and then[:4] == now[:4] and then.hash != MOVING else now._replace(hash=_hash(root / now.path))
+            at_rest = then and then[:4] == now[:4] and then.hash != MOVING
+            yield then if then and at_rest else now._replace(hash=hash_of(root / now.path))
 
 
 def settled(root: Path, before: Iterable[Entry], since_ns: int) -> Iterator[Entry]:
@@ -68,13 +83,20 @@ def settled(root: Path, before: Iterable[Entry], since_ns: int) -> Iterator[Entr
     """
     for then, now in paired(before, walk(root)):
         if then:
-            same = now and now[:4] == then[:4] and (int(now.state.split()[-1]) < since_ns or _hash(root / now.path) == then.hash)
+            same = now and now[:4] == then[:4] and (now.changed_ns < since_ns or hash_of(root / now.path) == then.hash)
             yield then if same else then._replace(hash=MOVING)
+
+
+def mapped_since(start: datetime) -> int:
+    """Return ``since_ns`` for a save that began at ``start``."""
+    return int((start - _MAPPED).timestamp() * 1e9)
 
 
 def changed_unseen(root: Path, known: Iterable[Entry]) -> bool:
     """Tell whether a file has changed without a trace in its state. restic would take its content from the previous snapshot."""
-    return any(each.hash == MOVING and not each.folder and (found := _stat(root / each.path)) and _state(found) == each.state for each in known)
+    outdated = (each for each in known if not each.folder and (each.hash == MOVING or each.state.endswith(REPLACED)))
+    states = ((_stat(root / each.path), each.state.removesuffix(REPLACED)) for each in outdated)
+    return any(found and _state(found) == state for found, state in states)
 
 
 def comparable(recorded: Iterable[Entry], restored: Iterable[Entry]) -> Iterator[Entry]:
@@ -135,6 +157,20 @@ def state_of(path: Path) -> str:
     return f"{_state(found)} {found.st_size}" if found else ""
 
 
+def copy_attributes(source: Path, target: Path) -> None:
+    """Give a copy the owner, extended attributes, mode and times of its source."""
+    found = source.lstat()
+    with suppress(PermissionError):  # only root keeps owners
+        os.lchown(target, found.st_uid, found.st_gid)
+    if stat.S_ISLNK(found.st_mode):
+        return
+    with suppress(OSError):  # not every file system has them
+        for name, value in _attributes(source):
+            os.setxattr(target, name, bytes.fromhex(value))
+    target.chmod(stat.S_IMODE(found.st_mode))
+    os.utime(target, ns=(found.st_atime_ns, found.st_mtime_ns))
+
+
 def _names(root: Path, below: str) -> list[str]:
     try:
         return [f"{below}/{name}" if below else name for name in sorted(each.name for each in (root / below).iterdir())]
@@ -157,7 +193,7 @@ def _state(found: os.stat_result) -> str:
     return f"{found.st_ino} {found.st_mtime_ns} {found.st_ctime_ns}"
 
 
-def _hash(path: Path) -> str:
+def hash_of(path: Path) -> str:
     try:
         mode = path.lstat().st_mode
         content = os.fsdecode(path.readlink()) if stat.S_ISLNK(mode) else ""

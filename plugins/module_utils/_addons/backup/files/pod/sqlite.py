@@ -11,7 +11,6 @@ from __future__ import annotations
 import errno
 import fcntl
 import heapq
-import os
 import shutil
 import sqlite3
 import stat
@@ -49,6 +48,11 @@ class Copies:
         """The live files that the copies replace."""
         return [name for database in sorted(self.copied) for name in files_of(database)]
 
+    @property
+    def busy_files(self) -> set[str]:
+        """The live files of all busy databases, with a copy or without."""
+        return {name for database in self.copied | self.missed for name in files_of(database)}
+
     def take(self, earlier: Iterable[Entry]) -> bool:
         """Copy each further database that was written since a listing. Return whether there was any."""
         in_place, arrived = _written(self.root, earlier)
@@ -59,11 +63,10 @@ class Copies:
 
     def listed(self, entries: Iterable[Entry]) -> Iterator[Entry]:
         """Yield a listing in which a copy, or the mark of a change, replaces the files of each busy database."""
-        replaced = {name for database in self.copied | self.missed for name in files_of(database)}
+        replaced = self.busy_files
         copies = [each for each in listing.hashed(self.folder) if not each.folder] if self.copied else []
         marks = [Entry(name, False, 0, "", listing.MOVING) for name in self.missed]
-        # No live file has this state, so the next pass reads the database anew.
-        own = sorted((each._replace(state="0 0 0") for each in (*copies, *marks)), key=_order)
+        own = sorted((each._replace(state=listing.NO_STATE) for each in (*copies, *marks)), key=_order)
         others = (each for each in entries if each.path not in replaced)
         return heapq.merge(others, own, key=_order)
 
@@ -114,7 +117,7 @@ def _copy(root: Path, database: str, copies: Path) -> bool:
                     raise OSError(errno.ENOSPC, f"the node has no room for a copy of {database!r}") from None
                 done = False
             if done:
-                _copy_attributes(source, target)
+                listing.copy_attributes(source, target)
                 return True
     _remove(target)
     return False
@@ -128,7 +131,7 @@ def place(copies: Path, root: Path) -> None:
         target.parent.mkdir(parents=True, exist_ok=True)
         _remove(target)
         shutil.copyfile(copies / database, target)
-        _copy_attributes(copies / database, target)
+        listing.copy_attributes(copies / database, target)
         (copies / database).unlink()
 
 
@@ -192,16 +195,6 @@ def _is_sound(file: Path) -> bool:
     for name in files_of(str(file))[1:]:
         Path(name).unlink(missing_ok=True)
     return sound
-
-
-def _copy_attributes(source: Path, target: Path) -> None:
-    found = source.stat()
-    with suppress(PermissionError):  # only root keeps owners
-        os.chown(target, found.st_uid, found.st_gid)
-    with suppress(OSError):  # not every file system has them
-        for name in (each for each in os.listxattr(source) if each.startswith("user.")):
-            os.setxattr(target, name, os.getxattr(source, name))
-    target.chmod(stat.S_IMODE(found.st_mode))
 
 
 def _remove(database: Path) -> None:

@@ -14,7 +14,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import listing, mysql, points, redis, repository, sqlite
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import catch_up, listing, mysql, points, redis, repository, sqlite
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.points import DATA, RECORD, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.may_change import is_accepted
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import health
@@ -23,13 +23,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 
-FILES, SUMMARY = "files.jsonl", "summary.json"
-"""In a record: the listing of the source; its fingerprint, and the shape of its claim."""
+SUMMARY = "summary.json"
+"""In a record: the fingerprint of the source, and the shape of its claim."""
 _PASSES = 3
 _TOLD = 20
 _MOST_CHANGED = 1000  # names in a record
-_MAPPED = timedelta(minutes=5)
-"""The kernel notes a write to a mapped file only when the page is clean again, which takes about 30 seconds."""
 
 
 @dataclass(frozen=True)
@@ -53,6 +51,10 @@ class Task:
     @property
     def volume(self) -> Path:
         return Path(self.root, DATA)
+
+    def accepts(self, path: str) -> bool:
+        """Tell whether a file may change during the save."""
+        return is_accepted(_shown(path), self.may_change)
 
     def scratch(self, name: str) -> Path:
         folder = Path(self.root, "scratch", name)
@@ -87,9 +89,9 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
 def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, progress: Progress) -> Saved:
     at, live = clock.now(), task.method == "files"
     source, tables, used = _source(task)
-    before, after = task.scratch("before") / FILES, task.scratch(RECORD) / FILES
+    before, after = task.scratch("before") / listing.FILE, task.scratch(RECORD) / listing.FILE
     known = _known(task, last) if live and trusted else None
-    data, since = last.data if last and known else "", int((at - _MAPPED).timestamp() * 1e9)
+    data, since = last.data if last and known else "", listing.mapped_since(at)
     databases = sqlite.Copies(source, task.scratch(RECORD) / sqlite.FOLDER)
     # A pass in which nothing changed shows one moment. A further pass reads only what changed, so it is short and more likely to be undisturbed.
     for _ in range(_PASSES):
@@ -103,12 +105,13 @@ def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, prog
         listing.write(known := after, listing.settled(source, listing.read(before), since) if live else listing.read(before))
         # A row may name a file, so a pass follows each copy of a database.
         busy = live and databases.take(listing.read(after))
-        at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
         listing.write(before, databases.listed(listing.read(after)))
         before.replace(after)
         if not busy and not any(_moving(after)):
             break
-    changes = _changes(task, after, sorted(databases.missed))
+    obstacle = catch_up.if_needed(task.scratch(RECORD), databases, task.accepts, since, clock)
+    at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
+    changes = _changes(task, after, sorted(databases.missed)) | {"obstacle": obstacle}
     if changes["moving"]:
         progress(f"{changes['moving']} of {entries} files changed during the save, and are saved as restic read them")
     items = listing.summary(listing.read(after)) if tables is None else tables
@@ -138,9 +141,10 @@ def _why_unproven(task: Task, point: Saved) -> str:
     first = record["first_unproven"]
     names = repr(first) + (f" and {point.unproven - 1} more" if point.unproven > 1 else "")
     locked = ", and SQLite gave no sound copy of it" if first in record["databases"] else ""
+    obstacle = f"; {record['obstacle']}" if record["obstacle"] else ""
     return (
-        f"{names} kept changing during the save{locked}. The new restore point may be inconsistent, so nothing "
-        "expires. Let the program write a dump to the volume, and name the files that may be inconsistent in "
+        f"{names} kept changing during the save{locked}{obstacle}. The new restore point may be inconsistent, so "
+        "nothing expires. Let the program write a dump to the volume, and name the files that may be inconsistent in "
         "may_change for its claim in slipway_backups.claims"
     )
 
@@ -166,8 +170,8 @@ def _known(task: Task, last: Saved | None) -> Path | None:
     """Return the listing of the last point. If it is damaged, all files are read again."""
     if last:
         with suppress(CommandFailed):
-            repository.restore(last.record, RECORD, task.scratch("last"), f"--include=/{FILES}")
-            return task.scratch("last") / FILES
+            repository.restore(last.record, RECORD, task.scratch("last"), f"--include=/{listing.FILE}")
+            return task.scratch("last") / listing.FILE
     return None
 
 
@@ -189,10 +193,10 @@ def restore(task: Task, progress: Progress) -> dict[str, Any]:
     record, target = task.scratch(RECORD), task.scratch(DATA) if task.method in ("dump", "mysql") else task.volume
     repository.restore(point.record, RECORD, record)
     repository.restore(point.data, DATA, target)
-    sqlite.place(record / sqlite.FOLDER, target)
+    catch_up.place(record, target)
     progress("comparing the files with the hashes from their source")
-    items = listing.summary(listing.comparable(listing.read(record / FILES), listing.hashed(target)))
-    damage = _differences(items, listing.summary(listing.read(record / FILES)), "files")
+    items = listing.summary(listing.comparable(listing.read(record / listing.FILE), listing.hashed(target)))
+    damage = _differences(items, listing.summary(listing.read(record / listing.FILE)), "files")
     if damage and task.method in ("dump", "mysql"):  # a dump that is cut off may load without an error
         raise Conflict(f"{damage[0]}; choose another restore point")
     if task.method == "mysql":

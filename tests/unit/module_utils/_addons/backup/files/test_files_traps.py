@@ -15,6 +15,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -23,10 +24,10 @@ from string import Template
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import carry, mysql, points, repository, sqlite, steps
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import carry, catch_up, mysql, points, repository, sqlite, steps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict
-from support import aws, images_unpacked
+from support import aws, images_unpacked, postgres
 from support.roles import variable
 from support.rows import few
 from support.waiting import until
@@ -140,16 +141,21 @@ def test_files_return_with_their_attributes_while_a_writer_goes_on(pods: Pods, m
 def test_a_point_with_changing_files_fails_its_job_and_expires_nothing(pods: Pods, monkeypatch: pytest.MonkeyPatch) -> None:
     (pods.data / "store.bin").touch()
     pods.run("save", name="good")
-    before, real = pods.snapshots(), repository.save
+    before = pods.snapshots()
 
-    def save(*words: Any) -> str:
-        with (pods.data / "store.bin").open("a") as file:
-            file.write("more")
-        return real(*words)
+    def after_a_write(real: Callable[..., Any]) -> Callable[..., Any]:
+        def call(*words: Any) -> Any:
+            with (pods.data / "store.bin").open("a") as file:
+                file.write("more")
+            return real(*words)
 
-    monkeypatch.setattr(repository, "save", save)
+        return call
+
+    monkeypatch.setattr(repository, "save", after_a_write(repository.save))
+    monkeypatch.setattr(os, "pread", after_a_write(os.pread))
+    monkeypatch.setattr(catch_up, "SECONDS", 0)
     monkeypatch.setattr(points, "kept", lambda saved, _: saved[-1:])
-    with pytest.raises(CommandFailed, match=r"'store\.bin' kept changing.*may_change"):
+    with pytest.raises(CommandFailed, match=r"'store\.bin' kept changing.*no copy kept up.*may_change"):
         pods.run("save", day=100, may_change=["logs/*"])
     assert before < pods.snapshots()
     assert [point.unproven for point in points.among(repository.snapshots())] == [0, 1]
@@ -232,7 +238,7 @@ def test_no_wildcard_accepts_a_database_without_a_copy(pods: Pods, monkeypatch: 
         pods.run("save", may_change=["shop.db"])
 
 
-def test_a_clone_carries_a_busy_database_with_the_python_of_the_image(pods: Pods, programs: Path) -> None:
+def cloned(pods: Pods, programs: Path) -> Path:
     def argv(step: str, root: Path) -> list[str]:
         (root / "scratch").mkdir(parents=True)
         (root / "data").mkdir(exist_ok=True)
@@ -241,9 +247,15 @@ def test_a_clone_carries_a_busy_database_with_the_python_of_the_image(pods: Pods
         variables = [f"TASK={task}", f"PYTHONHOME={programs}/backup/usr", f"PYTHONPATH={path}"]
         return ["env", *variables, "python3.13", "-B", "-m", carry.__name__, step]
 
-    with bank(pods.data / "shop.db", "WAL"):
-        stream = subprocess.run(argv("send", pods.root), stdout=subprocess.PIPE, check=True).stdout
+    shutil.rmtree(pods.root / "scratch", ignore_errors=True)
+    stream = subprocess.run(argv("send", pods.root), stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(argv("receive", pods.root / "clone"), input=stream, check=True)
+    return pods.root / "clone/data"
+
+
+def test_a_clone_carries_a_busy_database_with_the_python_of_the_image(pods: Pods, programs: Path) -> None:
+    with bank(pods.data / "shop.db", "WAL"):
+        cloned(pods, programs)
     assert sorted(each.name for each in (pods.root / "clone/data").iterdir()) == ["shop.db", "uploads"]
     assert_sound(pods.root / "clone/data/shop.db")
 
@@ -361,13 +373,15 @@ def test_points_expire_in_a_bucket_with_object_lock_which_keeps_their_versions(p
 @contextmanager
 def mariadb(programs: Path, home: Path) -> Iterator[tuple[dict[str, str], Callable[[str], str]]]:
     """Yield the way to a new server over TCP, and a client on its socket."""
-    home.mkdir()
+    home.mkdir(exist_ok=True)
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = str(free.getsockname()[1])
     users = Template(variable("mysql", "__mysql_users")).substitute(database="shop_db", username="shop_db", password="secret")
     (home / "users.sql").write_text(users + "CREATE USER mysql@localhost;\nGRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION;\n")
     common = ["--no-defaults", f"--basedir={programs}/mysql/usr", f"--datadir={home}/data", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M"]
-    subprocess.run(["sh", f"{programs}/mysql/usr/bin/mariadb-install-db", *common, "--skip-test-db", "--force"], capture_output=True, check=True)
+    if not (home / "data/ibdata1").exists():
+        install = ["sh", f"{programs}/mysql/usr/bin/mariadb-install-db", *common, "--skip-test-db", "--force"]
+        subprocess.run(install, capture_output=True, check=True)
     listening = [
         f"--port={port}",
         "--bind-address=127.0.0.1",
@@ -468,6 +482,72 @@ def test_each_float_returns_with_all_its_digits(pods: Pods, programs: Path, monk
         _, found = pods.restored(saved, method="mysql", server=beside)
         assert (found["damage"], sql(EXACT + QUESTION)) == ([], answer)
         assert (found["items"]["mea`sures"][0], found["items"]["rates"][0]) == (2004, 2)
+
+
+TRANSFERS = """
+CREATE TABLE accounts (id INT PRIMARY KEY, balance INT, KEY (balance));
+INSERT INTO accounts SELECT seq, 100 FROM seq_0_to_9999;
+CREATE TABLE transfers (id SERIAL);
+DELIMITER //
+CREATE PROCEDURE transfer() LOOP
+  START TRANSACTION;
+  SET @one = FLOOR(RAND() * 10000), @other = FLOOR(RAND() * 10000);
+  UPDATE accounts SET balance = balance - 5 WHERE id = @one;
+  UPDATE accounts SET balance = balance + 5 WHERE id = @other;
+  INSERT INTO transfers VALUES ();
+  COMMIT;
+  DO SLEEP(0.005);
+END LOOP//
+"""
+
+
+def test_the_files_of_a_busy_mariadb_return_sound_and_are_cloned(pods: Pods, programs: Path) -> None:
+    with ThreadPoolExecutor() as pool, mariadb(programs, pods.root) as (_, sql):
+        sql(TRANSFERS)
+        writer = pool.submit(sql, "CALL transfer()")
+        until(lambda: int(sql("SELECT COUNT(*) FROM transfers")), 60)
+        committed = int(sql("SELECT COUNT(*) FROM transfers"))
+        saved, clone = pods.run("save"), cloned(pods, programs)
+        assert writer.running()
+    copy, found = pods.restored(saved)
+    assert found["damage"] == []
+    for data in (copy, clone):
+        with mariadb(programs, data.parent) as (_, sql):
+            assert sql("CHECK TABLE accounts, transfers EXTENDED").split().count("OK") == 2
+            assert sql("SELECT SUM(balance) FROM accounts").strip() == "1000000"
+            assert int(sql("SELECT COUNT(*) FROM transfers")) >= committed
+
+
+BALANCED = """
+SELECT count(*), sum(delta) = (SELECT sum(abalance) FROM pgbench_accounts)
+    AND sum(delta) = (SELECT sum(tbalance) FROM pgbench_tellers)
+FROM pgbench_history
+"""
+
+
+@pytest.mark.usefixtures("pods")  # for its repository
+def test_the_files_of_a_busy_postgresql_return_sound() -> None:
+    with postgres.unpacked(17) as programs, postgres.home() as home:
+        pods, live = Pods(home), home / "17"
+        with postgres.serving(programs, home) as server:
+            server.run("pgbench", "--username=postgres", "--initialize", "--scale=2").check_returncode()
+        live.symlink_to(live.rename(pods.data))
+        with ThreadPoolExecutor() as pool, postgres.serving(programs, home) as server:
+            writer = pool.submit(server.run, "pgbench", "--username=postgres", "--rate=300", "--time=290")
+            until(lambda: server.sql(BALANCED).endswith("t"), 60)
+            committed = int(server.sql("SELECT count(*) FROM pgbench_history"))
+            saved = pods.run("save")
+            assert writer.running()
+        copy, found = pods.restored(saved)
+        assert found["damage"] == []
+        shutil.chown(copy, pods.data.owner())
+        copy.chmod(0o700)
+        live.unlink()
+        live.symlink_to(copy)
+        with postgres.serving(programs, home) as server:
+            server.run("pg_amcheck", "--username=postgres", "--install-missing", "--heapallindexed").check_returncode()
+            assert server.sql(BALANCED).endswith("t")
+            assert int(server.sql("SELECT count(*) FROM pgbench_history")) >= committed
 
 
 @contextmanager
