@@ -153,7 +153,7 @@ suites:
       - tests/unit/module_utils/_data/secrets/store
       - tests/unit/module_utils/_data/secrets/vault
       - tests/unit/module_utils/_data/servers
-      - tests/unit/module_utils/_delivery/answers
+      - tests/unit/module_utils/_delivery/health_checks
       - tests/unit/module_utils/_addons/gitops
       - tests/unit/module_utils/_delivery/manifests
       - tests/unit/module_utils/_delivery/release

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.tra
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, record, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, ledger, record
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.share import Shared
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, dsse
@@ -64,7 +64,7 @@ class Team:
         after = {"service": change.service, "version": change.version, "reference": change.source, "tags": [change.version]}
         fields = {"environment": "prod", "plan": saved.plan.hash, "gates": [], "approvals": [], "before": before, "after": after, "place": place}
         subject = Subject(change.service, Digest.parse(change.digest))
-        return Statement(statements.predicate_type("promoted"), (subject,), statements.predicate("promoted", fields, "ci", self.now))
+        return Statement(attestations.predicate_type("promoted"), (subject,), attestations.predicate("promoted", fields, "ci", self.now))
 
     def record_as_before(self, machine: str, version: str, service: str = "hello") -> None:
         """Record as earlier releases did: without a place, only in the file, and with another signature at the image."""

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http imp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, forward, tools
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import visiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import visiting
 from support import score, tls
 from support.serving import serving
 

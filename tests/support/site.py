@@ -12,9 +12,9 @@ from socket import create_connection
 from types import SimpleNamespace
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, visiting
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import Survey
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import asking, visiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.pages import Survey
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
 from support.serving import serving
 
 HTML = {"Content-Type": "text/html; charset=utf-8"}

@@ -9,7 +9,7 @@ from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import waivers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import rejections, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, rejections
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import task
@@ -67,8 +67,8 @@ class Team:
 
     def sign(self, kind, name, number, by="ada", **fields):
         digest = Digest.parse(self.image(name, number).partition("@")[2])
-        said = statements.predicate(kind, {"environment": "prod", **fields}, by, datetime.now(UTC))
-        statement = Statement(statements.predicate_type(kind), (Subject(name, digest),), said)
+        said = attestations.predicate(kind, {"environment": "prod", **fields}, by, datetime.now(UTC))
+        statement = Statement(attestations.predicate_type(kind), (Subject(name, digest),), said)
         attached.attach(self.registry, name, self.registry.manifest(name, str(digest)).descriptor, statement, KEYS[by])
 
     def reject(self, name, number, by="ada"):

@@ -479,8 +479,8 @@ def test_documentation_agrees_with_the_constants_of_the_core(pattern: str, key: 
 
 def test_documentation_agrees_with_what_follows_from_constants() -> None:
     assert option_at("image_sign.forms")["default"] == [constant("_images.signing.cosign.BUNDLE")]
-    of_programs = {*constant("_delivery.promotion.statements.RECORDS"), "slept"}
-    of_people = [name for name in constant("_delivery.promotion.statements.FIELDS") if name not in of_programs]
+    of_programs = {*constant("_delivery.promotion.attestations.RECORDS"), "slept"}
+    of_people = [name for name in constant("_delivery.promotion.attestations.FIELDS") if name not in of_programs]
     assert option_at("promotion_statement.statements.type")["choices"] == of_people
 
 

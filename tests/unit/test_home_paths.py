@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import task as builder
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import provider
 from support import pki

@@ -16,7 +16,7 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible.template import trust_as_template
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, ledger
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
 from cryptography.hazmat.primitives import serialization
@@ -67,9 +67,9 @@ class Environment:
             lines = ledger.verify(self.state / "ledger.jsonl", TRUST, "stage").records
             before = next((line.release for line in reversed(lines) if line.service == service), {})
             fields = {"environment": "stage", "plan": f"{service} {version}", "gates": [], "approvals": [], "before": before, "after": after}
-            said = statements.predicate("promoted", fields | {"from": None}, "ci", datetime.now(UTC))
+            said = attestations.predicate("promoted", fields | {"from": None}, "ci", datetime.now(UTC))
             about = (Subject(service, digest),)
-            envelope = dsse.envelope(PAYLOAD_TYPE, encode(Statement(statements.predicate_type("promoted"), about, said)), CI)
+            envelope = dsse.envelope(PAYLOAD_TYPE, encode(Statement(attestations.predicate_type("promoted"), about, said)), CI)
             ledger.append(self.state / "ledger.jsonl", [envelope], TRUST, "stage")
 
     def render(self, *arguments: str, **given: Any) -> subprocess.CompletedProcess[str]:

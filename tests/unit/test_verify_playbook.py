@@ -84,7 +84,7 @@ def test_pods_are_replaced_unless_the_user_says_no(given: dict[str, str], checks
 def signed_for(*verdicts: tuple[str, str]) -> list[tuple[list[str], bool]]:
     covered = {"coverage": {"examined": ["answer"], "unexamined": []}, "requests": [], "ca": ""}
     results = [{"image": image, "verdict": verdict, **covered} for image, verdict in verdicts]
-    statements = verification.statements(environment(results={"registry": {"host": "here"}}), results)
+    statements = verification.attestations(environment(results={"registry": {"host": "here"}}), results)
     return [(statement["images"], statement["fields"]["passed"]) for statement in statements]
 
 

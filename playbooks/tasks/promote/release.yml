@@ -53,7 +53,7 @@
     # A cluster that pulls its state runs the version later. verify.yml waits for that, and makes the statements.
     - name: Attach the attestations to the images
       slipway.platform.promotion_statement:
-        statements: "{{ lookup('slipway.platform.promotion', 'statements') }}"
+        statements: "{{ lookup('slipway.platform.promotion', 'attestations') }}"
         releases: "{{ __described.releases }}"
         signer: "{{ __signer }}"
       when: not __course.pulls

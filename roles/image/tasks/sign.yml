@@ -15,6 +15,6 @@
 
 - name: Attach the build provenance
   slipway.platform.promotion_statement:
-    statements: "{{ __image_statements }}"
+    statements: "{{ __image_attestations }}"
     <<: *signing
   when: __image_built.to_sign | length > 0

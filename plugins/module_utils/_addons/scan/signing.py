@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.scan.mode
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attest, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attest, attestations
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
 
@@ -37,7 +37,7 @@ def ensure(image: Image, place: Reference, known: Database, signer: Signer, conn
     place = place.with_digest(Digest.parse(image.digest))
     if _is_newest(fields, place, signer, connect, now):
         return False
-    return attest.attest([attest.StatementSpec("scanned", str(place), fields)], signer, connect, now, check_mode).changed
+    return attest.attest([attest.AttestationSpec("scanned", str(place), fields)], signer, connect, now, check_mode).changed
 
 
 def _programs(image: Image) -> dict[str, list[str]]:
@@ -47,13 +47,13 @@ def _programs(image: Image) -> dict[str, list[str]]:
 
 
 def _is_newest(fields: Mapping[str, Any], place: Reference, signer: Signer, connect: Connect, now: datetime) -> bool:
-    def facts(trust: Trust | None) -> list[statements.Fact]:
+    def facts(trust: Trust | None) -> list[attestations.Fact]:
         assert place.digest is not None
-        found = attached.read_types(connect(place.registry), place.repository, place.digest, statements.predicate_type("scanned").__eq__, trust)
-        scans = [each for each in statements.facts(found.statements) if each.type == "scanned"]
+        found = attached.read_types(connect(place.registry), place.repository, place.digest, attestations.predicate_type("scanned").__eq__, trust)
+        scans = [each for each in attestations.facts(found.statements) if each.type == "scanned"]
         return [each for each in scans if all(each.predicate.get(name) == fields.get(name) for name in ("scanner", "sample"))]
 
-    def is_equal(fact: statements.Fact) -> bool:
+    def is_equal(fact: attestations.Fact) -> bool:
         said = {name: value for name, value in fact.predicate.items() if name not in ("by", "time", "earlier")}
         return said == fields
 

@@ -30,7 +30,7 @@ _SHOWN_LINES = 20
 _KUBELET_STARTS = "unable to upgrade connection: pod does not exist"
 _KUBELET_SECONDS, _PAUSE = 30.0, 1.0
 
-Heard = Callable[[bytes], None] | None
+OnOutput = Callable[[bytes], None] | None
 
 
 @dataclass(frozen=True)
@@ -60,7 +60,7 @@ class Execute(Protocol):
         argv: Sequence[str],
         timeout: float,
         stdin: bytes = b"",
-        heard: Heard = None,
+        heard: OnOutput = None,
     ) -> str: ...
 
 
@@ -90,7 +90,7 @@ class _Execute:
         argv: Sequence[str],
         timeout: float,
         stdin: bytes = b"",
-        heard: Heard = None,
+        heard: OnOutput = None,
     ) -> str:
         patience = time.monotonic() + min(timeout, _KUBELET_SECONDS)
         while True:
@@ -102,7 +102,7 @@ class _Execute:
                     raise
             self._sleep(_PAUSE)
 
-    def _run(self, target: Target, argv: Sequence[str], timeout: float, stdin: bytes, heard: Heard) -> str:
+    def _run(self, target: Target, argv: Sequence[str], timeout: float, stdin: bytes, heard: OnOutput) -> str:
         deadline = time.monotonic() + timeout
         what = f"{argv[0]} in {target}"
         streams = ("stdout", "stderr", "stdin") if stdin else ("stdout", "stderr")
@@ -141,7 +141,7 @@ def open_stream(access: Access, path: str, what: str, timeout: float, protocols:
         raise Unreachable(f"{what}: no connection to {access.host} ({error})") from None
 
 
-def _read(socket: Any, what: str, timeout: float, deadline: float, heard: Heard = None) -> str:
+def _read(socket: Any, what: str, timeout: float, deadline: float, heard: OnOutput = None) -> str:
     streams = {_STDOUT: b"", _STDERR: b"", _STATUS: b""}
     while not streams[_STATUS]:
         remaining = deadline - time.monotonic()

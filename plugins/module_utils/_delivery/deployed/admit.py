@@ -22,8 +22,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.deploye
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.listing import Listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.promotion import Promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Description
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Refusals, gaining, images_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import ServiceSpec
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.gitops_repository import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry, Served, shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import migration, smoke_pods
@@ -48,7 +48,7 @@ class _Match(Enum):
     """There is nothing to compare with. If the service passes, its description is not kept."""
 
 
-class Admission:
+class ReleaseChecks:
     """The checks of one run. Each raises an error, or adds to the warnings."""
 
     def __init__(self, state: ReleaseState, now: datetime, started: Started, check: bool, listing: Listing) -> None:
@@ -273,13 +273,13 @@ class Admission:
         return replace(entry, alias=last.alias) if last and is_unchanged else plain_entry
 
 
-def _described(listed: Listed, definitions: Sequence[Object]) -> Description:
+def _described(listed: Listed, definitions: Sequence[Object]) -> ServiceSpec:
     found = listed.description()
     notes = migration.note(definitions, listed.name) | smoke_pods.note(definitions, listed.name)
     return replace(found, files={**found.files, **notes})
 
 
-def _entry(listed: Listed, version: Served, description: Description, definitions: Sequence[Object], imported: Mapping[str, str]) -> Entry:
+def _entry(listed: Listed, version: Served, description: ServiceSpec, definitions: Sequence[Object], imported: Mapping[str, str]) -> Entry:
     used = images_of(each for each in definitions if service_of(each) == listed.name)
     item = {key: value for key, value in listed.item.items() if key not in ("name", "source")}
     own = {name: image for name, image in imported.items() if image in used}

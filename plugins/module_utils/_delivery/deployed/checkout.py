@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import setting, stored_objects
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import STORED, Tree, stored_name, written_name
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Description
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import ServiceSpec
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adoption, env_file, migration, reading, smoke_pods
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import score_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.monitoring_files import FOLDER, files_in
@@ -50,9 +50,9 @@ class Listed:
         own = _below(_below(self.data, "metadata"), "slipway")
         return bool(_below(own, "build").get("tests") or own.get("smoke"))
 
-    def description(self) -> Description:
+    def description(self) -> ServiceSpec:
         """Read a valid service."""
-        return Description(self.path.name, self.own_files() | self._objects())
+        return ServiceSpec(self.path.name, self.own_files() | self._objects())
 
     def own_files(self) -> dict[str, bytes]:
         """Return the files of its description, but for its own manifests."""
@@ -86,7 +86,7 @@ class Listed:
         paths = {Path(os.path.normpath(self.path.parent.resolve() / name)) for name in names}
         return paths | {Path(os.path.realpath(path)) for path in paths}
 
-    def differences(self, other: Description, released: bool = False) -> list[str]:
+    def differences(self, other: ServiceSpec, released: bool = False) -> list[str]:
         """Return the files in which another description differs; score.yaml if this one is gone or invalid.
 
         Line ends do not count, since git changes them on Windows. They do in mounted files that are ``released``.
@@ -105,7 +105,7 @@ class Listed:
             differing |= stored_objects.differing_files(files, other.files)
         return sorted(map(written_name, differing), key=lambda name: (name != other.score, name))
 
-    def _files_like(self, other: Description) -> Mapping[str, bytes]:
+    def _files_like(self, other: ServiceSpec) -> Mapping[str, bytes]:
         """A stored description may have the source files of its manifests."""
         if not any(name.startswith(f"{STORED}/") for name in other.files):
             return self.description().files

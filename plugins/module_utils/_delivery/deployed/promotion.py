@@ -20,9 +20,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.deploye
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.declaration import OTHER_DIGEST
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import short
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle, candidates, described, plan, statements, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, bundle, candidates, plan, signed_specs, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.bundle import Bundle
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 
@@ -154,7 +154,7 @@ def _verified(state: ReleaseState, listed: Listed, promotion: Promotion, taken: 
     image = f"{source.registry}/{source.repository}@{found}"
     bundles = cache(lambda signed: fetch(connect, image, signed, f"verify the candidate in {policy.upstream_name} again, which attaches it"))
     facts = _facts(source, found, state.rejections.trust, connect)
-    signed = described.signed(policy, facts, source.tag or "", lambda each: not listed.differences(bundles(each).description), promotion.waits, now)
+    signed = signed_specs.signed(policy, facts, source.tag or "", lambda each: not listed.differences(bundles(each).description), promotion.waits, now)
     taken.requested[listed.name] = {"digest": str(found), "description": signed.hash}
     if not signed.hash:
         return ""
@@ -166,11 +166,11 @@ def _verified(state: ReleaseState, listed: Listed, promotion: Promotion, taken: 
 
 def _facts(source: Reference, digest: Digest, trust: Trust | None, connect: Connect) -> list[Fact]:
     """Return the verifications and records of a candidate. Raise if one can't be read, because it could sign another description."""
-    starts = tuple(statements.predicate_type(name).rpartition("/")[0] + "/" for name in ("verified", "promoted"))
+    starts = tuple(attestations.predicate_type(name).rpartition("/")[0] + "/" for name in ("verified", "promoted"))
     found = attached.read_types(connect(source.registry), source.repository, digest, lambda kind: kind.startswith(starts), trust).statements
     if lost := next((one for one in found if one.code == "unreadable"), None):
         raise Unreachable(f"nothing was changed, because the verified service spec of {source} is unknown: {lost.reference}: {lost.problem}; try again")
-    return [fact for fact in statements.facts(found) if fact.digest == str(digest)]
+    return [fact for fact in attestations.facts(found) if fact.digest == str(digest)]
 
 
 def _changed_without_a_build(state: ReleaseState, listed: Sequence[Listed]) -> Iterator[str]:

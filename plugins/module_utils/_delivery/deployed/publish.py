@@ -26,10 +26,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import pins
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState, built_images
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import soak_times, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, soak_times
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.soak_times import CLAIM, Notice
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Request
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
@@ -169,11 +169,11 @@ class Marks:
         return any(soak_times.order_of(each) > noticed for each in self._claims(Trust({key.name: key.public_key})))
 
     def _claims(self, trust: Trust | None) -> list[Fact]:
-        kind = statements.predicate_type(CLAIM)
+        kind = attestations.predicate_type(CLAIM)
         found = attached.read_types(*self._at, Digest.parse(self._digest), lambda listed: listed == kind, trust).statements
         if lost := next((one for one in found if one.code == "unreadable"), None):
             raise Unreachable(f"{lost.reference}: {lost.problem}")
-        return [fact for fact in statements.facts(found) if (fact.type, fact.environment) == (CLAIM, self.environment)]
+        return [fact for fact in attestations.facts(found) if (fact.type, fact.environment) == (CLAIM, self.environment)]
 
     def _next(self) -> int:
         return max(map(soak_times.order_of, self._all), default=0) + 1
@@ -188,8 +188,8 @@ class Marks:
         fields = {"environment": self.environment, "order": order or self._next(), "release": course.release, "since": since and stamp(since)}
         fields["description"] = course.descriptions.get(self.image)
         subject = self._at[0].manifest(self._at[1], self._digest).descriptor
-        said = statements.predicate(CLAIM, fields, key.name, self.now)
-        attached.attach(*self._at, subject, Statement(statements.predicate_type(CLAIM), (Subject(self._at[1], subject.digest),), said), key)
+        said = attestations.predicate(CLAIM, fields, key.name, self.now)
+        attached.attach(*self._at, subject, Statement(attestations.predicate_type(CLAIM), (Subject(self._at[1], subject.digest),), said), key)
         self.done.append(f"{self.image} {'ran' if order else 'runs'} in {self.environment}")
 
 

@@ -20,8 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.deploye
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger, options, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.bundle import Bundle
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import gitops_repository
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Served, described, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.shared import state_of

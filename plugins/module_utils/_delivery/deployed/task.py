@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.admit import Admission, Admitted
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.admit import Admitted, ReleaseChecks
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.attach import Attached, attach
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.choose import Chosen, choose
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.listing import Listing
@@ -48,7 +48,7 @@ def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, 
     listing = Listing(state, params.get("admission"), now, check_mode, progress)
     if params.get("settle"):
         return Admitted(listing.settle(), listing.warnings)
-    admission = Admission(state, now, started, check_mode, listing)
+    admission = ReleaseChecks(state, now, started, check_mode, listing)
     if params["revision"] or (params["revision"] == "" and not (params["definitions"] or params["images"])):
         return admission.rollback(params["revision"])
     if not params["definitions"]:

@@ -19,11 +19,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import Tools
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import listeners, replies, requests
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis import database, env_file, image, in_manifests, refusals, report, serving
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.sight import Fault, Folder, HostReplies, Sight
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import listeners, replies, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.judge import Answer
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
 
 Fact = TypeVar("Fact")

@@ -10,10 +10,10 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import listeners
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.addresses import is_loopback
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.sight import Fault, Fix, Lines, Sight
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import listeners
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.addresses import is_loopback
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.judge import Answer
 
 REFUSALS = (400, 403, 421)
 """The statuses with which programs refuse a host name."""

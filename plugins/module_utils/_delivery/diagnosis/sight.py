@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.listeners import Sockets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis import messages
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.listeners import Sockets
 
 Lines = Mapping[str, Any]
 """A part of score.yaml, from its top."""

@@ -32,7 +32,7 @@ LONG_AGO = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Fact(Protocol):
-    """Signed statement of a trusted key about a digest (``_delivery.promotion.statements.Fact``). ``by``: the name that the policy gives to the key."""
+    """Signed statement of a trusted key about a digest (``_delivery.promotion.attestations.Fact``). ``by``: the name that the policy gives to the key."""
 
     @property
     def type(self) -> str: ...
@@ -103,7 +103,7 @@ class Stay:
 
 
 @dataclass(frozen=True)
-class Hearing:
+class SoakProbeResult:
     """The candidate's answers in the previous environment, just now. Both texts are empty if it has answered.
 
     ``failure``: what users get in place of an answer. ``unasked``: why that is unknown.
@@ -123,7 +123,7 @@ class Facts:
     ``unknown``: why something could not be read, by a key of ``KINDS``, which may be limited to a digest or an environment.
     ``drills``: those of the candidate's environment, in the order of their recording. ``empty``: that environment is known to run no release.
     ``stays``: by digest. A digest has none only if the previous environment's cluster was asked, so that ``releases`` is certain.
-    ``hearing``: None unless the candidate was asked at the end of its soak.
+    ``probe_result``: None unless the candidate was asked at the end of its soak.
     ``trials``: those on copies of that environment's data, in the order of their recording.
     ``migrating``: the services whose migration the release would run on existing data; None if that is unknown.
     ``same_schema``: those whose migrations are known to have left the schema of the previous environment as it was.
@@ -138,7 +138,7 @@ class Facts:
     drills: tuple[Fact, ...] = ()
     empty: bool = False
     stays: Mapping[str, Stay] = field(default_factory=dict)
-    hearing: Hearing | None = None
+    probe_result: SoakProbeResult | None = None
     trials: tuple[Fact, ...] = ()
     migrating: frozenset[str] | None = None
     same_schema: frozenset[str] = frozenset()

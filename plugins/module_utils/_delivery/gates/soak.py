@@ -53,12 +53,12 @@ class Soak:
 
 
 def gate(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
-    verdict, hearing = _by_time(part, candidate, facts, now), facts.hearing
-    if verdict.outcome != "allow" or hearing is None:
+    verdict, probe_result = _by_time(part, candidate, facts, now), facts.probe_result
+    if verdict.outcome != "allow" or probe_result is None:
         return verdict
-    if hearing.failure:
-        return deny(GATE, NO_ANSWER, f"it does not answer in {part.verified.upstream} any more: {hearing.failure}")
-    heard = f"whether it still answers is unknown: {hearing.unasked}" if hearing.unasked else "it still answers"
+    if probe_result.failure:
+        return deny(GATE, NO_ANSWER, f"it does not answer in {part.verified.upstream} any more: {probe_result.failure}")
+    heard = f"whether it still answers is unknown: {probe_result.unasked}" if probe_result.unasked else "it still answers"
     return allow(GATE, f"{verdict.reason}; {heard}")
 
 

@@ -64,7 +64,7 @@ class Tried:
 
 
 @dataclass(frozen=True)
-class Harm:
+class BreakingChange:
     """A loss, break or lock. ``name``: the word by which approvers accept it. ``text`` has no values of rows."""
 
     name: str
@@ -82,7 +82,7 @@ class ServiceTrial:
     digest: str
     migration_seconds: float | None = None
     failure: str = ""
-    harms: tuple[Harm, ...] = ()
+    harms: tuple[BreakingChange, ...] = ()
     not_examined: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
 
@@ -92,7 +92,7 @@ class ServiceTrial:
 
     @classmethod
     def from_json(cls, value: Mapping[str, Any]) -> ServiceTrial:
-        harms = tuple(Harm(printable(harm["name"]), printable(harm["text"])) for harm in value["harms"])
+        harms = tuple(BreakingChange(printable(harm["name"]), printable(harm["text"])) for harm in value["harms"])
         gaps = tuple(map(printable, value["not_examined"]))
         seconds, failure = value["migration_seconds"], printable(value["failure"])
         notes = tuple(map(printable, value.get("notes", ())))

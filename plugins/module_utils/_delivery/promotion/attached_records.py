@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Untrusted
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, copies, ledger
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
@@ -31,7 +31,7 @@ def records(registry: Registry, repository: str, tags: Iterable[str], environmen
     """Return the environment's records at these tags. Anybody who may push can attach a statement, so those of other signers are left out."""
     found: list[Record] = []
     for digest in sorted(tagged(registry, repository, tags)):
-        for envelope in attached.envelopes(registry, repository, Digest.parse(digest), statements.predicate_type("promoted")):
+        for envelope in attached.envelopes(registry, repository, Digest.parse(digest), attestations.predicate_type("promoted")):
             try:
                 found.append(ledger.opened(ledger.Line(0, "", envelope), trust, environment))
             except (Conflict, InvalidInput, Untrusted):

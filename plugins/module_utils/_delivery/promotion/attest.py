@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sign statements about images, and attach them to their digests in the registry."""
+"""Sign attestations about images, and attach them to their digests in the registry."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.acce
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.ecr import is_ecr
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.rejected import name_of
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import routine, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, routine
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.images import named
@@ -27,7 +27,7 @@ _ALWAYS_NEWS = ("tested", "verified", "scanned")
 
 
 @dataclass(frozen=True)
-class StatementSpec:
+class AttestationSpec:
     """A requested statement: its type, the image (a tag is resolved once), and the fields of its type.
 
     ``once``: an equal earlier result will do. ``counts``: tells whether an equal earlier statement can replace it.
@@ -37,7 +37,7 @@ class StatementSpec:
     image: str
     fields: Mapping[str, Any]
     once: bool = False
-    counts: Callable[[statements.Fact], bool] = lambda _: True
+    counts: Callable[[attestations.Fact], bool] = lambda _: True
 
 
 @dataclass(frozen=True)
@@ -70,22 +70,22 @@ class Result:
         return any(one.changed for one in self.statements)
 
 
-def attest(wanted: Sequence[StatementSpec], signer: Signer, connect: Connect, now: datetime, check_mode: bool = False) -> Result:
+def attest(wanted: Sequence[AttestationSpec], signer: Signer, connect: Connect, now: datetime, check_mode: bool = False) -> Result:
     """Attach the missing statements. All of them are checked before anything is written."""
     checked = [_checked(one, signer.name, now) for one in wanted]
     return Result(tuple(_attach(one, image, predicate, signer, connect, check_mode) for one, image, predicate in checked))
 
 
-def _checked(one: StatementSpec, by: str, now: datetime) -> tuple[StatementSpec, Reference, dict[str, Any]]:
+def _checked(one: AttestationSpec, by: str, now: datetime) -> tuple[AttestationSpec, Reference, dict[str, Any]]:
     if one.type == "promoted":
         raise InvalidInput("use promotion_record for a promotion, because it also writes the ledger")
     image = named(one.image, f"attestation {one.type!r}")
-    predicate = statements.predicate(one.type, one.fields, by, now)
+    predicate = attestations.predicate(one.type, one.fields, by, now)
     _refuse_expired(one, now)
     return one, image, predicate
 
 
-def _attach(one: StatementSpec, image: Reference, predicate: Mapping[str, Any], signer: Signer, connect: Connect, check_mode: bool) -> Attached:
+def _attach(one: AttestationSpec, image: Reference, predicate: Mapping[str, Any], signer: Signer, connect: Connect, check_mode: bool) -> Attached:
     registry = connect(image.registry)
     subject = registry.manifest(image.repository, str(image.digest or image.tag)).descriptor
     is_news = one.type in _ALWAYS_NEWS and not one.once
@@ -100,7 +100,7 @@ def _attach(one: StatementSpec, image: Reference, predicate: Mapping[str, Any], 
         at = routine.Image(registry, image.repository, subject.digest)
         place = at.place(one.type, predicate, timestamps.parse(predicate["time"]))
         predicate = at.linked(one.type, predicate, signer)
-        statement = Statement(statements.predicate_type(one.type), (Subject(image.repository, subject.digest),), predicate)
+        statement = Statement(attestations.predicate_type(one.type), (Subject(image.repository, subject.digest),), predicate)
         try:
             attachment = attached.attach(registry, image.repository, subject, statement, signer, place)
         except Denied as error:
@@ -114,14 +114,14 @@ def _said_before(
     connect: Connect,
     image: Reference,
     digest: str,
-    one: StatementSpec,
+    one: AttestationSpec,
     predicate: Mapping[str, Any],
     signer: Signer,
-) -> statements.Fact | None:
+) -> attestations.Fact | None:
     """Return an equal statement by this key that is valid for at least as long. Of deployments, only the newest counts."""
     kind = one.type
     found = attached.read(connect(image.registry), image.repository, Digest.parse(digest), Trust({signer.name: signer.public_key}))
-    matter = [fact for fact in statements.facts(found.statements) if fact.type == kind and fact.environment == predicate.get("environment", "")]
+    matter = [fact for fact in attestations.facts(found.statements) if fact.type == kind and fact.environment == predicate.get("environment", "")]
     for fact in filter(one.counts, reversed(matter[-1:] if kind == "deployed" else matter)):
         ends = fact.predicate.get("expires")
         if _content(fact.predicate) == _content(predicate) and (not ends or timestamps.parse(ends) >= timestamps.parse(predicate["expires"])):
@@ -129,18 +129,18 @@ def _said_before(
     return None
 
 
-def _is_lifted(rejection: statements.Fact, connect: Connect, image: Reference) -> bool:
+def _is_lifted(rejection: attestations.Fact, connect: Connect, image: Reference) -> bool:
     """Tell whether any statement claims to lift a rejection. If it does not count, a second rejection does no harm."""
-    kind = statements.predicate_type("lifted")
+    kind = attestations.predicate_type("lifted")
     found = attached.read_types(connect(image.registry), image.repository, Digest.parse(rejection.digest), lambda listed: listed == kind, None)
-    return any(name_of(rejection) in fact.predicate["rejections"] for fact in statements.facts(found.statements) if fact.type == "lifted")
+    return any(name_of(rejection) in fact.predicate["rejections"] for fact in attestations.facts(found.statements) if fact.type == "lifted")
 
 
 def _content(predicate: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in predicate.items() if name not in ("time", "expires", "earlier", "after_gap")}
 
 
-def _refuse_expired(one: StatementSpec, now: datetime) -> None:
+def _refuse_expired(one: AttestationSpec, now: datetime) -> None:
     ends = one.fields.get("expires")
     if ends and timestamps.parse(ends, "'expires'") <= now:
         raise InvalidInput(f"the attestation {one.type!r} on {one.image} would expire at {ends}, which has passed: set a later time")

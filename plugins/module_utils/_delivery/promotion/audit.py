@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attached_records, ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attached_records, attestations, ledger
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
@@ -62,11 +62,11 @@ def _compare(records: Iterable[Record], environment: str, trust: Trust, connect:
 
 def _attached(connect: Connect, place: Reference, digest: str, environment: str, trust: Trust) -> Iterator[tuple[bytes, str]]:
     at = connect(place.registry), place.repository, Digest.parse(digest)
-    for one in attached.read(*at, trust, lambda kind: statements.type_of(kind) == "promoted").statements:
+    for one in attached.read(*at, trust, lambda kind: attestations.type_of(kind) == "promoted").statements:
         if one.code == "unreadable":
             raise SlipwayError(f"{one.reference} cannot be read, so its content is unknown: {one.problem}")
         statement = one.statement
-        if statement is None or statements.type_of(statement.predicate_type) != "promoted" or statement.predicate.get("environment") != environment:
+        if statement is None or attestations.type_of(statement.predicate_type) != "promoted" or statement.predicate.get("environment") != environment:
             continue
         yield encode(statement), f"a record of {statement.predicate.get('time')} by {one.signer} ({one.reference})"
 

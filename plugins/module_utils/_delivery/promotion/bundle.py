@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Description
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import ServiceSpec
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry
 
 FORMAT = stored.Format("attached description")
@@ -34,11 +34,11 @@ _MARK = "dev.slipway.description"
 class Bundle:
     """A description, and the digest of each image that it names by tag."""
 
-    description: Description
+    description: ServiceSpec
     images: Mapping[str, str]
 
     @classmethod
-    def of(cls, entry: Entry, description: Description) -> Bundle:
+    def of(cls, entry: Entry, description: ServiceSpec) -> Bundle:
         return cls(description, {name: reference.partition("@")[2] for name, reference in entry.imported.items()})
 
     @property
@@ -79,7 +79,7 @@ def decode(content: bytes) -> Bundle:
     try:
         value = FORMAT.open(value, value.get(stored.FIELD), "it")
         files = {name: base64.b64decode(data, validate=True) for name, data in value["files"].items()}
-        found = Bundle(Description(value["score"], files), {name: str(Digest.parse(digest)) for name, digest in value["images"].items()})
+        found = Bundle(ServiceSpec(value["score"], files), {name: str(Digest.parse(digest)) for name, digest in value["images"].items()})
         if found.description.score not in files or "/" in found.description.score or not found.description.score.endswith((".yaml", ".yml")):
             raise Conflict("it has no score.yaml")
     except (ValueError, KeyError, TypeError, AttributeError):

@@ -16,9 +16,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.acce
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import soak_times, statements, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, soak_times, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 
@@ -56,9 +56,9 @@ class Folder:
         trust: Trust | None,
     ) -> list[Fact]:
         """Return the statements of a type, oldest first. None stands for any environment, or any signer."""
-        uri = statements.predicate_type(kind)
+        uri = attestations.predicate_type(kind)
         found = attached.read_types(*self.place(service), Digest.parse(digest), uri.__eq__, trust).statements
-        own = (each for each in statements.facts(found) if each.type == kind and environment in (None, each.environment))
+        own = (each for each in attestations.facts(found) if each.type == kind and environment in (None, each.environment))
         return sorted(own, key=lambda each: each.time)
 
 

@@ -25,10 +25,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, names
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import StatementSpec
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import AttestationSpec
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.attached import Signed
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
@@ -78,7 +78,7 @@ class Judge:
         start = f"the signature may not count, because the policy of {self.environment} can't be read"
         return [f"{start}: {self.unreadable}"] if self.unreadable else []
 
-    def check(self, wanted: Sequence[StatementSpec], key: Signer, now: datetime, plan: Plan | None = None) -> list[str]:
+    def check(self, wanted: Sequence[AttestationSpec], key: Signer, now: datetime, plan: Plan | None = None) -> list[str]:
         """Return warnings. Raise ``InvalidInput`` for a statement that can never count here.
 
         ``plan``: the one that approvals are for.
@@ -87,7 +87,7 @@ class Judge:
             return self.doubts
         warnings: list[str] = []
         for one in (each for each in wanted if each.type in NOUNS):
-            predicate = statements.predicate(one.type, one.fields, key.name, now)
+            predicate = attestations.predicate(one.type, one.fields, key.name, now)
             try:
                 fact = _fact(self.rules, one.type, predicate, key, plan.requester if plan else "")
                 warnings += _judged(self.rules, fact, plan, now)
@@ -97,13 +97,13 @@ class Judge:
             warnings += self._elsewhere(one)
         return list(dict.fromkeys(warnings))
 
-    def end(self, one: StatementSpec, now: datetime) -> datetime:
+    def end(self, one: AttestationSpec, now: datetime) -> datetime:
         """Return the time at which a new approval or bypass stops counting."""
         expires = timestamps.parse(one.fields["expires"])
         part = self.rules.part(approvals.Approvals) if self.rules and one.type == "approved" else None
         return now + part.valid if part and part.valid < expires - now else expires
 
-    def renewing(self, one: StatementSpec, now: datetime) -> StatementSpec:
+    def renewing(self, one: AttestationSpec, now: datetime) -> AttestationSpec:
         """Return a statement that an earlier one replaces only if that counts as long: it may be too old or long."""
         rules = self.rules
         if rules is None or one.type not in ("approved", "bypassed"):
@@ -118,7 +118,7 @@ class Judge:
 
         return replace(one, counts=counts)
 
-    def approvers(self, wanted: Sequence[StatementSpec], plan: Plan, connect: Connect, now: datetime) -> Quorum | None:
+    def approvers(self, wanted: Sequence[AttestationSpec], plan: Plan, connect: Connect, now: datetime) -> Quorum | None:
         """Read who has approved all images of a plan; None without such a gate in a readable policy."""
         part = self.rules.part(approvals.Approvals) if self.rules else None
         if not (self.rules and part):
@@ -130,12 +130,12 @@ class Judge:
             digest = str(image.digest)
             found = attached.read(connect(image.registry), image.repository, Digest.parse(digest), trust)
             candidate = Candidate("", "", digest, plan.environment, plan.upstream, "", plan.requester, plan.hash)
-            facts = Facts(tuple(statements.facts(found.statements))).of("approved", digest)
+            facts = Facts(tuple(attestations.facts(found.statements))).of("approved", digest)
             consenting = [fact for fact in facts if tried.accepts(fact.predicate, harms[digest])]
             given &= {fact.by for fact in consenting if not approvals.flaw(part, candidate, fact, now)}
         return Quorum(part.quorum, sorted(given), sorted(people - given))
 
-    def _elsewhere(self, one: StatementSpec) -> Iterator[str]:
+    def _elsewhere(self, one: AttestationSpec) -> Iterator[str]:
         """A statement at another copy of an image still counts if a later promotion brings it along."""
         image = Reference.parse(one.image)
         above = f"{image.registry}/{image.repository}".rpartition("/")[0]
@@ -157,8 +157,8 @@ def _fact(rules: Policy, kind: str, predicate: Mapping[str, Any], key: Signer, r
         raise InvalidInput(f"the policy has another key under that name: sign with the private key of {known}")
     if not owner:
         raise InvalidInput(f"the policy has no key of {key.name}: {_without_key(rules, kind, key.name, requester)}")
-    signed = [Signed(Statement(statements.predicate_type(kind), (Subject("image", _IMAGE),), predicate), owner, "")]
-    if not (found := statements.facts(signed)):
+    signed = [Signed(Statement(attestations.predicate_type(kind), (Subject("image", _IMAGE),), predicate), owner, "")]
+    if not (found := attestations.facts(signed)):
         raise InvalidInput(f"the policy has this key under the name {owner}: sign as {owner}")
     return found[0]
 

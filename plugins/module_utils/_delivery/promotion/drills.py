@@ -15,8 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.restored import MEASURES
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.series import Key, Series
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import statement as in_toto
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store

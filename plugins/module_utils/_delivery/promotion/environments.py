@@ -16,8 +16,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.refusals import is_forbidden
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Release, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, released
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history

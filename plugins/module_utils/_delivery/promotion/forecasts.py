@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.schema impo
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.catalog import Catalog, shown
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.changes import LOSES, Finding
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Forecast, Foretold, Trail, foretell
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import sent, statements, summary
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, sent, summary
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.schemas import cause_of
@@ -67,9 +67,9 @@ class Forecaster:
 
     def _trail(self, change: Change) -> Trail | None:
         """Return the trail in the newest verification that has one."""
-        source, is_verification = Reference.parse(change.source), statements.predicate_type("verified").__eq__
+        source, is_verification = Reference.parse(change.source), attestations.predicate_type("verified").__eq__
         place = (self.connect(source.registry), source.repository, Digest.parse(change.digest))
-        facts = statements.facts(attached.read_types(*place, is_verification, self.trust).statements)
+        facts = attestations.facts(attached.read_types(*place, is_verification, self.trust).statements)
         about = ("verified", change.digest, self.plan.upstream)
         own = [fact.predicate for fact in facts if (fact.type, fact.digest, fact.environment) == about]
         return next((Trail.from_json(said["schema"]) for said in reversed(own) if said.get("schema")), None)

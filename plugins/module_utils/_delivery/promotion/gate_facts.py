@@ -18,17 +18,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.a
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import digests_needed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, RELEASES, SIGNATURES, TAGS, Candidate, Facts, Release, Stay
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import environments, repeats, soak_times, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, environments, repeats, soak_times
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.soak_times import Notice
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, cosign
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.cosign import Signature
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 
 _PARALLEL = 8
 UNREADABLE = "unreadable"
-_ALWAYS_READ = statements.FIELDS.keys() - {"built", "tested", "scanned"}
+_ALWAYS_READ = attestations.FIELDS.keys() - {"built", "tested", "scanned"}
 
 
 @dataclass(frozen=True)
@@ -90,8 +90,8 @@ def _needed(candidate: Candidate, policy: Policy) -> tuple[Callable[[str], bool]
     part = policy.part(Attestations) or Attestations(())
     compared = findings.TYPES if policy.needs(model.RUNNING_SCANS) else ()
     return (
-        lambda uri: (kind := statements.type_of(uri)) in _ALWAYS_READ or part.reads(kind, candidate),
-        lambda uri: statements.type_of(uri) in (*_ALWAYS_READ, *compared),
+        lambda uri: (kind := attestations.type_of(uri)) in _ALWAYS_READ or part.reads(kind, candidate),
+        lambda uri: attestations.type_of(uri) in (*_ALWAYS_READ, *compared),
     )
 
 
@@ -173,7 +173,7 @@ def _read(
     for place in places:
         try:
             found = attached.read(place.registry, place.repository, Digest.parse(digest), trust, needed).statements
-            said = statements.facts(found)
+            said = attestations.facts(found)
             notices += soak_times.notices(place.registry, place.repository, digest, upstream) if upstream else ()
         except NotFound:
             continue
@@ -184,7 +184,7 @@ def _read(
             return _Read((), {f"{FACTS}:{digest}": f"{lost.reference}: {lost.problem}"}, ())
         # The same statement in two repositories is one fact.
         facts |= {(fact.type, fact.digest, fact.reference.partition("@")[2]): fact for fact in reversed(said)}
-        ignored += statements.problems(found)
+        ignored += attestations.problems(found)
     return _Read(tuple(facts.values()), {}, tuple(ignored), tuple(notices))
 
 

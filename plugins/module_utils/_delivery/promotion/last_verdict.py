@@ -11,8 +11,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import past
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 
 Verifications = Callable[[str, str], Sequence[Fact]]
 """Returns those in the environment, for a service and a digest."""

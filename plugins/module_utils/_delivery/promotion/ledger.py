@@ -33,7 +33,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RECORD, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import statement as in_toto
 
@@ -263,12 +263,12 @@ def opened(line: Line, trust: dsse.Trust, environment: str) -> Record:
     """Verify the signature and the statement of a line, but not its place."""
     signed = dsse.check(dsse.parse(line.envelope), trust)
     statement = in_toto.decode(signed.payload, signed.payload_type)
-    if statements.type_of(statement.predicate_type) != "promoted" or len(statement.subjects) != 1:
+    if attestations.type_of(statement.predicate_type) != "promoted" or len(statement.subjects) != 1:
         raise Conflict(
             f"it has an attestation of type {statement.predicate_type} about {len(statement.subjects)} digests; a ledger has promotions of one digest each"
         )
     said = statement.predicate
-    statements.check("promoted", said)
+    attestations.check("promoted", said)
     if said.get("by") != signed.signer:
         raise Conflict(f"it claims to be by {said.get('by')!r}, but is signed by {signed.signer!r}")
     if environment and said.get("environment") != environment:

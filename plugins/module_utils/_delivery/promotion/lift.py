@@ -41,7 +41,7 @@ def lift(
     part, fields = _rules(asked), {"reason": reason, "key": pem(signer.public_key)}
     _check_key(asked, signer)
     applies = None if everywhere else {"", asked.environment, asked.rules.upstream_name if asked.rules else ""}
-    wanted: list[attest.StatementSpec] = []
+    wanted: list[attest.AttestationSpec] = []
     lifted: dict[str, Fact] = {}
     stay: dict[str, Fact] = {}
     ever_rejected = False
@@ -52,7 +52,7 @@ def lift(
         others = {rejected.name_of(each): each for each in standing if rejected.name_of(each) not in own}
         # Two statements, because a reader without a policy refuses one that names the rejection of another key.
         for each in filter(None, (own, others if unjudged else {})):
-            wanted.append(attest.StatementSpec("lifted", str(place), {**fields, "rejections": sorted(each)}))
+            wanted.append(attest.AttestationSpec("lifted", str(place), {**fields, "rejections": sorted(each)}))
             lifted |= each
         stay |= {} if unjudged else others
     rest = list(_staying(stay.values(), part, digest))

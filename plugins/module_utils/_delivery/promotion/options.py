@@ -18,11 +18,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions.ta
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import same_person
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
     attest,
+    attestations,
     consent,
     environments,
     named,
@@ -31,7 +32,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     prepare,
     running,
     settings,
-    statements,
     status,
     waiting,
 )
@@ -147,15 +147,15 @@ def ended(params: Mapping[str, Any]) -> Callable[[plan.Plan], bool]:
     return has_ended
 
 
-def wanted(params: Mapping[str, Any], now: datetime) -> tuple[attest.StatementSpec, ...]:
+def wanted(params: Mapping[str, Any], now: datetime) -> tuple[attest.AttestationSpec, ...]:
     """Return the statements of ``promotion_statement``."""
     releases = (params.get("releases") or {}).values()
     signed = {("verified", one["image"]): {name: one[name] for name in ("description", "versions")} for one in releases if one["description"]}
     asked = [(_lasting(one, now), image) for one in params["statements"] for image in one["images"]]
-    found = [attest.StatementSpec(one["type"], image, one["fields"] | signed.get((one["type"], image), {}), bool(one.get("once"))) for one, image in asked]
+    found = [attest.AttestationSpec(one["type"], image, one["fields"] | signed.get((one["type"], image), {}), bool(one.get("once"))) for one, image in asked]
     for night in params.get("nights", ()):
-        fields = {name: night[name] for name in statements.FIELDS["slept"] if night.get(name)}
-        found += [attest.StatementSpec("slept", image, fields) for image in night["images"]]
+        fields = {name: night[name] for name in attestations.FIELDS["slept"] if night.get(name)}
+        found += [attest.AttestationSpec("slept", image, fields) for image in night["images"]]
     if params["approve"]:
         approve = params["approve"]
         saved = plan.read(Path(approve["plan"]))
@@ -171,7 +171,7 @@ def wanted(params: Mapping[str, Any], now: datetime) -> tuple[attest.StatementSp
     return tuple(found)
 
 
-def _accepting(approval: attest.StatementSpec, saved: Saved, change: plan.Change) -> attest.StatementSpec:
+def _accepting(approval: attest.AttestationSpec, saved: Saved, change: plan.Change) -> attest.AttestationSpec:
     """``sign`` checks that the approver has named these harms."""
     harms = consent.harms_of(saved, change.service)
     return replace(approval, fields={**approval.fields, "accepts": harms}) if harms else approval
@@ -198,7 +198,7 @@ def approvals(
     hours: int | str,
     by: str,
     now: datetime,
-) -> list[attest.StatementSpec]:
+) -> list[attest.AttestationSpec]:
     """Return an approval of a plan for each of its digests, to be attached at the digest's source."""
     if planned.environment != environment:
         raise InvalidInput(f"the plan is for {planned.environment!r}, but the approval is for {environment!r}: choose the matching inventory or plan")
@@ -209,7 +209,7 @@ def approvals(
     if same_person(by, planned.requester):
         raise InvalidInput(f"{planned.requester} requested this promotion, so an approval by {by} would not count: somebody else has to approve it")
     fields = {"environment": environment, "plan": planned.hash, "expires": _expiry(hours, now)}
-    return [attest.StatementSpec("approved", f"{prepare.bare(change.source)}@{change.digest}", fields) for change in planned.changes]
+    return [attest.AttestationSpec("approved", f"{prepare.bare(change.source)}@{change.digest}", fields) for change in planned.changes]
 
 
 def record_request(params: Mapping[str, Any], check_mode: bool) -> recording.Request:

@@ -31,11 +31,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.p
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
     data_facts,
-    described,
     environments,
     forecasts,
-    hearing,
     sent,
+    signed_specs,
+    soak_probe,
     unapproved_losses,
     waiting,
 )
@@ -492,24 +492,24 @@ def _judge(
     )
     facts = data_facts.added_to(found.facts, drilled)
     if request.descriptions is not None and not change.rollback:
-        facts = described.about(policy, facts, change.digest, change.description)
+        facts = signed_specs.about(policy, facts, change.digest, change.description)
     if request.gitops and change.rollback:
         records = next(each for each in looked if each.name == plan.environment).records.records
         facts = replace(facts, undoes_last=is_recent(records, change.service, change.version, change.digest))
-    facts = _with_hearing(request, policy, candidate, facts, now)
+    facts = _with_soak_probe(request, policy, candidate, facts, now)
     verdicts = evaluate(policy, candidate, facts, now)
     opens = forecast(policy, candidate, facts, now, verdicts)
-    answers = hearing.signed_answers(facts.of("verified", change.digest, {plan.upstream}))
+    answers = soak_probe.signed_answers(facts.of("verified", change.digest, {plan.upstream}))
     return _Judged(change.service, verdicts, opens, approvals, found.ignored, answers)
 
 
-def _with_hearing(request: Request, policy: Policy, candidate: Candidate, facts: Facts, now: datetime) -> Facts:
+def _with_soak_probe(request: Request, policy: Policy, candidate: Candidate, facts: Facts, now: datetime) -> Facts:
     part = None if candidate.rollback else policy.part(soak.Soak)
     verification = soak.to_ask_again(part, candidate, facts, now) if part else None
     if verification is None:
         return facts
     source = next((source for source in request.sources if source.name == candidate.upstream), None)
-    return replace(facts, hearing=hearing.hear(candidate.service, verification, source))
+    return replace(facts, probe_result=soak_probe.probe(candidate.service, verification, source))
 
 
 def _forecast(judged: Sequence[_Judged], worst: Outcome) -> tuple[str, str]:

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, ledger
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.share import Shared
@@ -81,7 +81,7 @@ def record(request: Request, connect: Connect, now: datetime, shared: Shared | N
     missing = [change for change in plan.changes if change.service not in written]
     envelopes: list[bytes] = []
     for change in missing:
-        statement = _statement(request, change, known.records, ledger.place_after(known.records, envelopes), connect, now)
+        statement = _attestation(request, change, known.records, ledger.place_after(known.records, envelopes), connect, now)
         envelopes += [] if request.check_mode else [dsse.envelope(PAYLOAD_TYPE, encode(statement), request.signer)]
     head = known.head
     if envelopes:
@@ -114,7 +114,7 @@ def _attach(request: Request, change: Change, written: Record | None, fresh: boo
     return Recorded(change.service, change.version, change.digest, where, new or fresh)
 
 
-def _statement(request: Request, change: Change, before: Sequence[Record], line: Mapping[str, Any], connect: Connect, now: datetime) -> Statement:
+def _attestation(request: Request, change: Change, before: Sequence[Record], line: Mapping[str, Any], connect: Connect, now: datetime) -> Statement:
     place, saved = Reference.parse(change.destination), request.saved
     verdicts = [verdict for verdict in saved.verdicts if verdict.get("service") == change.service]
     after = {
@@ -141,8 +141,8 @@ def _statement(request: Request, change: Change, before: Sequence[Record], line:
         "after": after,
         "place": line,
     }
-    predicate = statements.predicate("promoted", fields, request.signer.name, now)
-    return Statement(statements.predicate_type("promoted"), (Subject(place.repository, Digest.parse(change.digest)),), predicate)
+    predicate = attestations.predicate("promoted", fields, request.signer.name, now)
+    return Statement(attestations.predicate_type("promoted"), (Subject(place.repository, Digest.parse(change.digest)),), predicate)
 
 
 def _described(request: Request, change: Change) -> dict[str, Any]:

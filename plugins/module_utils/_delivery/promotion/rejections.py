@@ -20,8 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, policy, rejected
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, Candidate, Facts, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import load_pem
@@ -101,12 +101,12 @@ class Rejections:
         return lift in signed and set(lift.predicate["rejections"]) <= {rejected.name_of(fact) for fact in signed}
 
     def _read(self, place: Reference, types: Collection[str], trust: Trust | None, connect: Connect) -> tuple[Fact, ...]:
-        starts = tuple(statements.predicate_type(name).rpartition("/")[0] + "/" for name in types)
+        starts = tuple(attestations.predicate_type(name).rpartition("/")[0] + "/" for name in types)
         at = connect(place.registry), place.repository, Digest.parse(str(place.digest))
         found = attached.read_types(*at, lambda kind: kind.startswith(starts), trust).statements
         if lost := next((one for one in found if one.code == "unreadable"), None):
             raise Unreachable(f"{lost.reference}: {lost.problem}")
-        return statements.facts(found)
+        return attestations.facts(found)
 
     def _verdict(self, image: str, connect: Connect, now: datetime) -> Verdict:
         candidate, facts = self.candidate(image), self.facts(image, ("rejected", "lifted", "bypassed"), connect)

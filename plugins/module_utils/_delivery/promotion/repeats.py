@@ -19,7 +19,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, nights, sightings
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 
 _SERIES: Mapping[str, tuple[str, ...]] = {
     "built": ("source", "builder"),

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import overflow, referrers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import repeats, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, repeats
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, bundle, discovery
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import decode
@@ -43,8 +43,8 @@ class Image:
             return predicate
         own, time = Trust({signer.name: signer.public_key}), timestamps.parse(predicate["time"])
         environment = predicate.get("environment", "")
-        new = statements.Fact(kind, str(self.digest), environment, time, signer.name, predicate, "")
-        found = statements.facts(attached.read_types(*at, statements.predicate_type(kind).__eq__, own).statements)
+        new = attestations.Fact(kind, str(self.digest), environment, time, signer.name, predicate, "")
+        found = attestations.facts(attached.read_types(*at, attestations.predicate_type(kind).__eq__, own).statements)
         return repeats.linked(new, [fact for fact in found if (fact.type, fact.digest) == (kind, new.digest)])
 
     def follow(self, source: Image, now: datetime) -> None:
@@ -57,7 +57,7 @@ class Image:
 
     def _outdated(self, now: datetime) -> set[Digest]:
         """Judge the statements of all signers, without their keys: a promotion brings those of other environments."""
-        kinds = {statements.predicate_type(name) for name in repeats.READ}
+        kinds = {attestations.predicate_type(name) for name in repeats.READ}
         found = discovery.bundles(self.registry, self.repository, self.digest, kinds.__contains__)
         if any(each.unreadable for each in found):
             return set()  # it may break a series
@@ -67,7 +67,7 @@ class Image:
         return {Digest.parse(reference.partition("@")[2]) for reference in gone}
 
 
-def _claims(found: discovery.SignatureArtifact) -> list[statements.Fact]:
+def _claims(found: discovery.SignatureArtifact) -> list[attestations.Fact]:
     """Read a statement without verifying it. Its signer includes the key, because a name may get a new one."""
     try:
         packed = bundle.decode(found.data)
@@ -75,4 +75,4 @@ def _claims(found: discovery.SignatureArtifact) -> list[statements.Fact]:
     except InvalidInput:
         return []
     signed = attached.Signed(statement, str(statement.predicate.get("by")), found.reference)
-    return [replace(fact, by=f"{fact.by} {packed.hint}") for fact in statements.facts([signed])]
+    return [replace(fact, by=f"{fact.by} {packed.hint}") for fact in attestations.facts([signed])]

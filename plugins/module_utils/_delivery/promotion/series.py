@@ -20,8 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError, Untrusted
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import STATEMENT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import statement as in_toto
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Document, Store
@@ -80,7 +80,7 @@ class Series:
         """
         documents, warnings = store.read(self.group), []
         order = max([int(time.timestamp()), *(int(each.name) + 1 for each in documents if each.name.isdecimal())])
-        said = statements.predicate(self.type, {**fields, "order": order}, "", time)
+        said = attestations.predicate(self.type, {**fields, "order": order}, "", time)
         payload = dsse.encode64(self._payload(subject, said))
         envelope = canonical({"payloadType": in_toto.PAYLOAD_TYPE, "payload": payload, "signatures": []})
         try:
@@ -98,7 +98,7 @@ class Series:
         return Added(said["by"], said, envelope, warnings)
 
     def _payload(self, subject: in_toto.Subject, said: Mapping[str, Any]) -> bytes:
-        return in_toto.encode(in_toto.Statement(statements.predicate_type(self.type), (subject,), said))
+        return in_toto.encode(in_toto.Statement(attestations.predicate_type(self.type), (subject,), said))
 
     def _opened(self, document: Document, environment: str, trust: dsse.Trust) -> Fact | None:
         """Return None for a document that is no statement of this environment in its signed place.
@@ -111,9 +111,9 @@ class Series:
                 signer = dsse.check(dsse.parse(value), trust).signer if value["signatures"] else ""
             statement = in_toto.decode(dsse.decode64(value["payload"], f"the {self.noun}"), value["payloadType"])
             said = statement.predicate
-            if statements.type_of(statement.predicate_type) != self.type:
+            if attestations.type_of(statement.predicate_type) != self.type:
                 return None
-            statements.check(self.type, said)
+            attestations.check(self.type, said)
             if (said["environment"], _name(said["order"])) != (environment, document.name):
                 return None
             digest, time = str(statement.subjects[0].digest), timestamps.parse(said.get("time"))

@@ -195,7 +195,7 @@ def _exists(image: str, connect: Connect) -> bool:
     return False
 
 
-def _told(wanted: Sequence[attest.StatementSpec], done: Sequence[attest.Attached], check_mode: bool) -> Iterator[str]:
+def _told(wanted: Sequence[attest.AttestationSpec], done: Sequence[attest.Attached], check_mode: bool) -> Iterator[str]:
     for one, said in zip(wanted, done, strict=True):
         where = one.fields.get("environment") or "all environments"
         if one.type == "rejected":

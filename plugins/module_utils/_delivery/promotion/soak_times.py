@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import LONG_AGO, Stay
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 
 CLAIM = "running"
 _TYPE = "application/vnd.slipway.notice.v1+json"

@@ -18,17 +18,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import short
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
-    answering,
-    description_store,
     environments,
     health,
     jobs,
     plan,
     released,
     running,
+    spec_store,
+    status_probe,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.released import Release, Released
@@ -143,7 +143,7 @@ class _Seen:
     past: released.History = field(default_factory=released.History)
     cron: Sequence[jobs.Job] = ()
     sleep: sleep_record.Night = field(default_factory=sleep_record.Night)
-    heard: answering.Answering = field(default_factory=answering.Answering)
+    probed: status_probe.ProbeResults = field(default_factory=status_probe.ProbeResults)
 
 
 def status(
@@ -364,7 +364,7 @@ def _with_health(service: Service, live: Mapping[str, Any] | None, seen: _Seen, 
         return replace(service, healthy=UNKNOWN, health="the probes of a synced pod are off")
     if seen.sleep.told and not service.pods:
         return replace(service, healthy=ASLEEP, health=seen.sleep.told)
-    healthy, reason = _by_answers(service.service, pods, seen.heard, now) if replicas else (YES, "")
+    healthy, reason = _by_answers(service.service, pods, seen.probed, now) if replicas else (YES, "")
     reasons = filter(None, [f"{ready} of {replicas} pods are ready", reason])
     return replace(service, healthy=healthy, health="; ".join(reasons))
 
@@ -372,15 +372,15 @@ def _with_health(service: Service, live: Mapping[str, Any] | None, seen: _Seen, 
 def _by_answers(
     name: str,
     pods: Sequence[Mapping[str, Any]],
-    heard: answering.Answering,
+    probed: status_probe.ProbeResults,
     now: datetime,
 ) -> tuple[str, str]:
     """Ready pods prove little: a service must answer, and one without a request must have stayed up."""
-    verdict, reason = heard.of(name)
+    verdict, reason = probed.of(name)
     if verdict is not None:
         return {meaning: word for word, meaning in _MEANING.items()}[verdict], reason
     ages = [age for pod in pods if (age := health.seconds_up(pod, now)) is not None]
-    if ages and max(ages) < heard.settle.get(name, 0):
+    if ages and max(ages) < probed.settle.get(name, 0):
         return UNKNOWN, f"they have run for only {max(ages):.0f} s"
     return YES, ""
 
@@ -400,15 +400,15 @@ def _see(client: Client, source: Source, told: Told, looked: Environment, now: d
     pods = [pod for pod in running.living(client.find(POD, source.namespace)) if not _is_run(pod)]
     # Those who may only read the services' namespace can still see an environment that is awake.
     sleeps = client.get(DEPLOYMENT, source.namespace, sleep_record.MARKER)
-    heard = answering.look(client, source.namespace, told.gateway)
+    probed = status_probe.look(client, source.namespace, told.gateway)
     night = sleep_record.read(store if sleeps else None)
-    return _Seen(pods, past, jobs.read(client, source.namespace, now), night, heard)
+    return _Seen(pods, past, jobs.read(client, source.namespace, now), night, probed)
 
 
 def _described(store: Store, promoted: bool) -> list[Entry]:
     """Without promotions, no verdict depends on the descriptions, so they may be unreadable."""
     try:
-        return description_store.entries(store)
+        return spec_store.entries(store)
     except (Conflict, Denied):
         if promoted:
             raise

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.table impor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Forecast
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import schema_rows
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.sent import Pair

@@ -48,7 +48,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     trial_on_copy,
     waiting,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store

@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.a
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import evaluate
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import data_facts, described, next_steps, prepare, sent, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import data_facts, next_steps, prepare, sent, signed_specs, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.series import Key
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import model as copying
@@ -137,7 +137,7 @@ class Trials:
             candidate, gathered = prepare.gathered(change, plan, self.policy, (), trust, self.connect)
             facts = data_facts.added_to(gathered.facts, data)
             if change.description:
-                facts = described.about(self.policy, facts, change.digest, change.description)
+                facts = signed_specs.about(self.policy, facts, change.digest, change.description)
             verdicts += [(change.service, verdict) for verdict in evaluate(self.policy, candidate, facts, self.now)]
         return verdicts
 

@@ -16,13 +16,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import START_SECONDS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, examining, requests, standards
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import GLANCE, SETTLED, THOROUGH, Answers, Asker, Gateway
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import ASSET_ROLES, Outcome, Survey
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.visiting import ENTRY_ONLY, Depth
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.observe import Diagnosis
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import asking, examining, requests, standards
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import GLANCE, SETTLED, THOROUGH, Answers, Asker, Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.judge import Answer
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.pages import ASSET_ROLES, Outcome, Survey
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.visiting import ENTRY_ONLY, Depth
 
 Baseline = Mapping[str, Sequence[str]]
 """The services that answered before a release, each with its routes that failed even then."""
@@ -60,7 +60,7 @@ class Settings:
 
 
 @dataclass(frozen=True)
-class Heard:
+class HealthReport:
     """``answers``: for the results of modules. ``lines``: the same for people."""
 
     answers: list[dict[str, Any]] = field(default_factory=list)
@@ -101,10 +101,10 @@ class Guard:
                 baseline[name] = sorted(failing)
         return baseline
 
-    def judge(self, manifests: Sequence[Object], changed: Collection[str], baseline: Baseline) -> Heard:
+    def judge(self, manifests: Sequence[Object], changed: Collection[str], baseline: Baseline) -> HealthReport:
         """Ask all services. Raise ``NotReady`` if one that answered before fails now."""
         if self.settings is None:
-            return Heard()
+            return HealthReport()
         wanted = self._requests(manifests, parts.deployments(manifests))
         own = {name: wanted.pop(name) for name in list(wanted) if name in changed}
         callers = {name: wanted.pop(name) for name in list(wanted) if name in baseline}
@@ -116,7 +116,7 @@ class Guard:
             answers |= examining.examine(asker, callers, THOROUGH, before, depth)
             _refuse_broken(answers, baseline, diagnosis)
             answers |= examining.examine(replace(asker, tools=None), wanted, _UNTIL_GOOD, before, ENTRY_ONLY)
-            return self._heard(answers, changed, diagnosis)
+            return self._report(answers, changed, diagnosis)
 
     def judge_beside(self, manifests: Sequence[Object], service: str, workload: str, baseline: Baseline) -> None:
         """Ask the pods of a new version that has no users yet. Raise like ``judge``."""
@@ -189,27 +189,27 @@ class Guard:
         wanted = {name: requests.of(deployments[name], manifests, port) for name in deployments if name in services}
         return {name: own for name, own in wanted.items() if own}
 
-    def _heard(self, answers: Answers, changed: Collection[str], diagnosis: Diagnosis) -> Heard:
+    def _report(self, answers: Answers, changed: Collection[str], diagnosis: Diagnosis) -> HealthReport:
         assert self.settings
-        heard = Heard()
+        health = HealthReport()
         stays = "no earlier version of it answered there" if self.settings.undo else "a rollback is never undone"
         for service, own in sorted(answers.items()):
             kept = f"The release stays, because {stays}" if service in changed else "This run has not changed it"
-            heard.answers.extend(answer.to_json(service) for answer in own if not answer.is_out_of_reach)
-            heard.lines.extend(f"{service}: {answer.line}" for answer in own)
+            health.answers.extend(answer.to_json(service) for answer in own if not answer.is_out_of_reach)
+            health.lines.extend(f"{service}: {answer.line}" for answer in own)
             observer = diagnosis if service in changed else replace(diagnosis, tools=None)
             for answer in own:
                 faults = observer.of_answer(service, answer) if answer.bad or service in changed else []
                 if answer.bad:
                     failure = f"{service} fails: {answer.line}. {kept}; its verification will fail."
                     advice = [f"  next:  {line}"] if (line := examining.line_to_write([answer])) else []
-                    heard.warnings.append("\n".join([failure, *_log(answer), *faults, *advice]))
+                    health.warnings.append("\n".join([failure, *_log(answer), *faults, *advice]))
                 elif faults:
                     failure = f"{service} answers badly: {answer.request.url}. Its verification will fail."
-                    heard.warnings.append("\n".join([failure, *faults]))
+                    health.warnings.append("\n".join([failure, *faults]))
                 elif service in changed:
-                    heard.warnings.extend(self._remarks(service, answer))
-        return heard
+                    health.warnings.extend(self._remarks(service, answer))
+        return health
 
     def _remarks(self, service: str, answer: Answer) -> list[str]:
         """Return the warnings about an answer without a fault."""

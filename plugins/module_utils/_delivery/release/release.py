@@ -62,7 +62,7 @@ class _Served:
     applied: engine.Result
     number: int
     fresh: bool
-    heard: guard.Heard = field(default_factory=guard.Heard)
+    health: guard.HealthReport = field(default_factory=guard.HealthReport)
 
 
 @dataclass(frozen=True)
@@ -99,7 +99,7 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
     for each in history.unfinished(revisions):
         progress(f"{each}; this run replaces what it left")
     outcome = _serve(client, replace(request, apply=wanted), revisions, back, beside or Beside(), progress)
-    done, number, fresh, heard = outcome.applied, outcome.number, outcome.fresh, outcome.heard
+    done, number, fresh, health = outcome.applied, outcome.number, outcome.fresh, outcome.health
     if fresh and not wanted.check and any(entry["action"] == "kept" for entry in delivered.objects):  # the revision that needed a Secret may be too old now
         delivered = cutover.joined(delivered, deliver(client, request, progress))
     seconds = round(client.clock() - started, 2)
@@ -112,9 +112,9 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
         diff=[*delivered.diff, *done.diff],
         revision=number,
         restores=back.origin if back and fresh else 0,
-        summary=[*_summary(wanted, revisions, back, number, seconds), *heard.lines] if back else [],
-        warnings=[*doubts, *done.warnings, *heard.warnings],
-        answers=heard.answers,
+        summary=[*_summary(wanted, revisions, back, number, seconds), *health.lines] if back else [],
+        warnings=[*doubts, *done.warnings, *health.warnings],
+        answers=health.answers,
     )
 
 
@@ -167,10 +167,10 @@ def _serve(
     applied = replace(applied, change=replace(change, confirm=partial(history.confirm, *place, revision)))
     try:
         added = cutover.add(client, applied, progress)
-        heard = asked.judge(wanted.manifests, changes, baseline)
+        health = asked.judge(wanted.manifests, changes, baseline)
     except _FAILURES as error:
         raise _put_back(client, applied, revision, beside, asked.explained(error, wanted.manifests), progress) from None
-    return _finish(client, wanted, revision, added, heard, progress)
+    return _finish(client, wanted, revision, added, health, progress)
 
 
 def _finish(
@@ -178,7 +178,7 @@ def _finish(
     wanted: plan.Request,
     revision: Revision,
     added: cutover.Added,
-    heard: guard.Heard,
+    health: guard.HealthReport,
     progress: Progress,
 ) -> _Served:
     """Record that a revision serves, and remove what only the one before needed."""
@@ -186,7 +186,7 @@ def _finish(
     history.confirm(*place, revision)
     number = history.finish(*place, revision)
     done = cutover.remove(client, added, progress, lambda: history.read(*place)[-1].number > number)
-    return _Served(done, number, True, heard)
+    return _Served(done, number, True, health)
 
 
 def nothing(request: Request) -> Result:

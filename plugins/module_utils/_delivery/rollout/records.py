@@ -36,4 +36,4 @@ class Records:
         """Statements can only be attached in the environment's own registry."""
         own = f"{self.registry['host']}/" if self.registry.get("host") else ""
         with Registries(access({name: self.registry.get(name) or default for name, default in defaults().items()})) as connect:
-            attest.attest([attest.StatementSpec(kind, image, fields) for image in images if image.startswith(own)], signer(self.key), connect, utc_now())
+            attest.attest([attest.AttestationSpec(kind, image, fields) for image in images if image.startswith(own)], signer(self.key), connect, utc_now())

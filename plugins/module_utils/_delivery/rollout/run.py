@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.serv
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Refusals, gaining
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.guard import Guard, Heard
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.guard import Guard, HealthReport
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.release import runnable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import measure, migration, others, smoke, smoke_pod, sticky
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import NEXT, SERVICE, Share, image_of, name_beside
@@ -322,7 +322,7 @@ class Rollout:
         self._shared.store(replace(self._state, replaced=True))
         self._end()
         tests = [] if self._state.forced else self._passed()
-        heard = self._ask_services()
+        health = self._ask_services()
         self._record(tests)
         self._shared.confirm()
         self._shared.finish()
@@ -332,10 +332,10 @@ class Rollout:
         unproven = [name for name, each in self._state.services.items() if each.unproven]
         text = "all users got the new version without a verdict, because there were no requests or no metrics; it is not signed for rollout"
         verdicts = [{"service": name, **self._verdict_at_end(name, each)} for name, each in self._state.services.items()]
-        warnings = [*(f"{name}: {text}" for name in unproven), *heard.warnings]
-        return Outcome(self._applied, tests=tests, warnings=warnings, verdicts=verdicts, answers=heard.answers)
+        warnings = [*(f"{name}: {text}" for name in unproven), *health.warnings]
+        return Outcome(self._applied, tests=tests, warnings=warnings, verdicts=verdicts, answers=health.answers)
 
-    def _ask_services(self) -> Heard:
+    def _ask_services(self) -> HealthReport:
         """Ask through the final routes. After a migration that broke the old version, there is no way back."""
         baseline = {} if self._state.locked_out else self._state.baseline
         with self._rolling_back():

@@ -17,8 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.exec
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import markup
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import unsearched
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import markup
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.judge import unsearched
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Request, Smoke
 

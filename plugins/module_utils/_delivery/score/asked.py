@@ -9,7 +9,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import login, smoke_login
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Redirect, Route
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import parse

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import H2C, LOGIN_PORT_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import H2C, LOGIN_PORT_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import asked, aws_access, configuration, login, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest, digest

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import route_filters
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import Fault
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import covers
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import covers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import acceptance
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Redirect, Route
 

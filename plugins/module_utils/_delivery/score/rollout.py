@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import covers
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import covers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers, declaration, enforced
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Redirect
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature

@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import sql
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import LOGIN_PORT_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import LOGIN_PORT_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     env_file,
     flags,

@@ -21,8 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.watch imp
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import declaration as postgres
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import declaration as answers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import declaration as admission
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import declaration as answers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import declaration as promotion
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import declaration as services

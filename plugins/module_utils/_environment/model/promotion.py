@@ -262,7 +262,7 @@ class Promotion:
         checks = {name: [*always, *(self.settings.checks if name in routed else ())] for name in planned}
         return verification.options(self.settings.environment, checks, self.progress.plan.get("upstream_answers"))
 
-    def statements(self) -> list[dict[str, Any]]:
+    def attestations(self) -> list[dict[str, Any]]:
         """Return what the gates of the next environment ask for. An unknown verdict is not signed."""
         environment, images = self.settings.environment, self.progress.plan["references"]
         said = [verification.deployed(environment, list(images.values()))]

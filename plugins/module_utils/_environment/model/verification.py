@@ -9,8 +9,8 @@ from pathlib import PurePath
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import declaration as answers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import declaration as answers
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 
@@ -88,7 +88,7 @@ def deployed(environment: Environment, images: Sequence[str]) -> dict[str, Any]:
     return {"type": "deployed", "images": list(images), "fields": fields}
 
 
-def statements(environment: Environment, verdicts: Sequence[Result]) -> list[dict[str, Any]]:
+def attestations(environment: Environment, verdicts: Sequence[Result]) -> list[dict[str, Any]]:
     """Return those of ``verify.yml``. An image that runs from elsewhere, by digest, can't get one here."""
     registry = environment.results.of("registry").get("host", "")
     own = [verdict for verdict in verdicts if verdict["image"].startswith(f"{registry}/")]

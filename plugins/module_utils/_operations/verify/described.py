@@ -12,8 +12,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labe
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import (
     admission,
-    answer,
     cloudwatch,
+    health_check,
     mesh,
     network,
     observed,
@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.request import Request
 
 _CLAIMS = {
-    "answer": answer.CLAIM,
+    "answer": health_check.CLAIM,
     "uptime": uptime.CLAIM,
     "jobs": scheduled.CLAIM,
     "readiness": readiness.CLAIM,
@@ -54,7 +54,7 @@ def asked(name: str, request: Request) -> tuple[str, ...]:
     namespaces = f"in namespace {request.namespace} and in namespace {request.store_namespace}"
     dry_run = f"server-side dry run of pods in namespace {request.namespace}"
     return {
-        "answer": answer.ASKED,
+        "answer": health_check.ASKED,
         "uptime": uptime.ASKED,
         "jobs": scheduled.ASKED,
         "readiness": (

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import Survey
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.pages import Survey
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.verdict import JOBS, OF_THE_SERVICE
 

@@ -30,14 +30,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.serv
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import Tools
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import record as schema_record
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Trail
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import asking, requests
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import (
     admission,
-    answer,
     busy,
     cloudwatch,
     described,
     evidence,
+    health_check,
     mesh,
     network,
     observed,
@@ -292,8 +292,8 @@ class _Run:
             clock = Clock(cluster.clock, cluster.sleep, self._now)
             asker = asking.Asker(cluster, request.namespace, request.ca_file, tools, clock, self._say)
             deployment = cluster.need(DEPLOYMENT, request.namespace, request.service)
-            question = answer.Question(deployment, self._requests[request.service], request.upstream, request.follow_links)
-            return answer.check(asker, question)
+            question = health_check.Question(deployment, self._requests[request.service], request.upstream, request.follow_links)
+            return health_check.check(asker, question)
         if name == UPTIME:
             return uptime.check(cluster, subject, self._now, self._say)
         if name == JOBS:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Covered, Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
 
 ANSWER, UPTIME, JOBS = "answer", "uptime", "jobs"

@@ -25,7 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.regi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import attestations, findings, signatures
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Facts, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.saved_scan import saved_json
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact as Attestation
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
 
 _FRESH = timedelta(days=7)
@@ -41,7 +41,7 @@ class _Scan:
     coverage: Coverage
 
 
-def _signed_scan(fact: statements.Fact) -> _Scan:
+def _signed_scan(fact: Attestation) -> _Scan:
     scan = findings.read(fact)
     exploited = [each.exploited for each in scan.findings]
     return _Scan(fact.time, scan.unknown, exploited, findings.by_sample(fact), scan.coverage)

@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, ledger
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gate_facts import UNREADABLE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, cosign
@@ -60,7 +60,7 @@ class Stored:
     """The signatures and statements that the keys of the policy have attached to an image in the environment's registry."""
 
     signatures: tuple[cosign.Signature, ...] = ()
-    facts: tuple[statements.Fact, ...] = ()
+    facts: tuple[attestations.Fact, ...] = ()
 
 
 class Records:
@@ -182,7 +182,7 @@ class Records:
 
 
 def _is_judged(predicate_type: str) -> bool:
-    return statements.type_of(predicate_type) in _JUDGED
+    return attestations.type_of(predicate_type) in _JUDGED
 
 
 def _read(connect: access.Connect, trust: Trust, image: str) -> Stored | SlipwayError:
@@ -196,7 +196,7 @@ def _read(connect: access.Connect, trust: Trust, image: str) -> Stored | Slipway
         said = attached.read(registry, place.repository, digest, trust, _is_judged).statements
         both: list[cosign.Signature | attached.Signed] = [*signatures, *said]
         lost = [f"{one.reference}: {one.problem}" for one in both if one.code == UNREADABLE]
-        return SlipwayError(lost[0]) if lost else Stored(signatures, statements.facts(said))
+        return SlipwayError(lost[0]) if lost else Stored(signatures, attestations.facts(said))
     except SlipwayError as error:
         return error
 

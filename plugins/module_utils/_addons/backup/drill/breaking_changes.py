@@ -17,9 +17,9 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import listed
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import changes
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.catalog import Catalog, Element, Key, Kind
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.comparison import Difference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import ASSET_ROLES, Role
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import BreakingChange
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.comparison import Difference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.pages import ASSET_ROLES, Role
 
 LOSES, BREAKS, LOCKS, UNTRIED = "loses", "breaks", "locks", "untried"
 _UNUSUAL = re.compile(r"[^\w./:%-]", re.ASCII)
@@ -45,11 +45,11 @@ class Contents:
         return [table.title for table in self.tables if table.title not in self.counts]
 
 
-def harm(word: str, subject: str, text: str) -> Harm:
+def breaking_change(word: str, subject: str, text: str) -> BreakingChange:
     """People type the name, so a digest stands for all in it that a shell or a template would read."""
     plain = _UNUSUAL.sub("_", subject)
     digest = "" if plain == subject else f"-{hashlib.sha256(subject.encode()).hexdigest()[:8]}"
-    return Harm(f"{word}:{plain}{digest}", text)
+    return BreakingChange(f"{word}:{plain}{digest}", text)
 
 
 def countable(catalog: Catalog) -> list[Element]:
@@ -98,7 +98,7 @@ def gaps(before: Contents, after: Contents) -> Iterator[str]:
         yield f"whether the values of {listed(unknown)} have survived the new type"
 
 
-def of_database(name: str, before: Contents, after: Contents) -> list[Harm]:
+def of_database(name: str, before: Contents, after: Contents) -> list[BreakingChange]:
     """The counts show what the schema can't: a migration that deletes rows, or empties a column."""
     found = _changes(before, after)
     harms = []
@@ -106,10 +106,10 @@ def of_database(name: str, before: Contents, after: Contents) -> list[Harm]:
         if change.risk is changes.LOSES:
             is_counted = change.keeps is None and change.action is not changes.Action.DROP_HISTORY
             text = change.text(before.counts.get(change.name) if is_counted else None)
-            harms.append(harm(LOSES, f"{name}/{change.name}", f"the migration {text}"))
+            harms.append(breaking_change(LOSES, f"{name}/{change.name}", f"the migration {text}"))
         elif change.risk is changes.BREAKS:
             text = f"the migration {change.text()}, which may break the running version"
-            harms.append(harm(BREAKS, f"{name}/{change.name}", text))
+            harms.append(breaking_change(BREAKS, f"{name}/{change.name}", text))
     named = {each.name for each in harms}
     renamed = {change.element.key: change.after for change in found if change.action is changes.Action.RENAME}
     return harms + [each for each in _emptied(name, before, after, renamed) if each.name not in named]
@@ -120,7 +120,7 @@ def _emptied(
     before: Contents,
     after: Contents,
     renamed: Mapping[Key, Element | None],
-) -> Iterator[Harm]:
+) -> Iterator[BreakingChange]:
     deleted_rows, table = 0, None
     for element in countable(before.catalog):
         now = renamed.get(element.key) or element
@@ -135,17 +135,17 @@ def _emptied(
             deleted_rows = had - has
         what = "rows" if element.is_relation else "values"
         text = f"the migration deletes {had - has:,} of the {had:,} {what} of {element.title}"
-        yield harm(LOSES, f"{name}/{element.title}", text)
+        yield breaking_change(LOSES, f"{name}/{element.title}", text)
 
 
-def of_start(service: str) -> Harm:
-    return harm(BREAKS, f"{service}:start", f"the running version of {service} does not start")
+def of_start(service: str) -> BreakingChange:
+    return breaking_change(BREAKS, f"{service}:start", f"the running version of {service} does not start")
 
 
-def of_pages(service: str, worse: Sequence[Difference], lost: Sequence[str]) -> list[Harm]:
+def of_pages(service: str, worse: Sequence[Difference], lost: Sequence[str]) -> list[BreakingChange]:
     """Return the harms to a running version. ``lost``: the paths of further requests without a good answer."""
     start = f"the running version of {service} breaks"
-    return [harm(BREAKS, f"{service}:{name}", f"{start}: {text}") for name, text in _faults(worse, lost)]
+    return [breaking_change(BREAKS, f"{service}:{name}", f"{start}: {text}") for name, text in _faults(worse, lost)]
 
 
 def told(worse: Sequence[Difference], lost: Sequence[str]) -> list[str]:

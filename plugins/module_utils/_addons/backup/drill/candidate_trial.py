@@ -21,8 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, comparison
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm, ServiceTrial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import BreakingChange, ServiceTrial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import asking, comparison
 
 Answers = Mapping[str, ProbeResult]
 """By service."""
@@ -41,7 +41,7 @@ class Findings:
     is_migrated: bool = False
     migration_seconds: float | None = None
     failure: str = ""
-    harms: list[Harm] = field(default_factory=list)
+    harms: list[BreakingChange] = field(default_factory=list)
     gaps: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     downtime: Downtime = field(default_factory=Downtime)
@@ -50,7 +50,7 @@ class Findings:
         """``lacking``: see ``Planned.lacks``."""
         if lacking:
             text = f"{cause}, perhaps because only the promotion brings {listed(lacking)}"
-            self.harms.append(breaking_changes.harm(breaking_changes.UNTRIED, self.service, text))
+            self.harms.append(breaking_changes.breaking_change(breaking_changes.UNTRIED, self.service, text))
         else:
             self.failure = cause
 
@@ -58,14 +58,14 @@ class Findings:
         by_name: dict[str, list[str]] = {}
         for harm in self.harms:
             by_name.setdefault(harm.name, []).append(harm.text)
-        merged = tuple(Harm(name, "; ".join(dict.fromkeys(texts))) for name, texts in by_name.items())
+        merged = tuple(BreakingChange(name, "; ".join(dict.fromkeys(texts))) for name, texts in by_name.items())
         gaps = tuple(dict.fromkeys(self.gaps))
         return ServiceTrial(self.service, digest, self.migration_seconds, self.failure, merged, gaps, tuple(self.notes))
 
 
 @dataclass
 class CandidateTrial:
-    """``running``: the services whose twins are ready on the copies. ``fence``: the running pod.
+    """``running``: the services whose sandbox pods are ready on the copies. ``fence``: the running pod.
 
     ``details``: logs and paths, which may quote rows. They are for the screen alone.
     """
@@ -92,7 +92,7 @@ class CandidateTrial:
         before = {name: self._probe(self._running_asker, name, None) for name in users}
         for trial in trials:
             self._migrate(trial, coming, before)
-        self.box.remove([twin.twin for twin in self.running.services], patient=False)
+        self.box.remove([original.pod_name for original in self.running.services], patient=False)
         after_migrations()
         migrated = [trial for trial in trials if trial.is_migrated]
         if migrated and not any(trial.failure for trial in trials):
@@ -111,8 +111,8 @@ class CandidateTrial:
         """Return the started services that share the data. A service may have had another name."""
         using = {name for part in trial.parts for name in part.services}
         names = {part.name for part in trial.parts}
-        reading = [twin for twin in self.running.services if names & {name for _, name in twin.reads}]
-        return [twin.name for twin in self.running.services if twin.name in using or twin in reading]
+        reading = [original for original in self.running.services if names & {name for _, name in original.reads}]
+        return [original.name for original in self.running.services if original.name in using or original in reading]
 
     @cached_property
     def _running_asker(self) -> SandboxProber:
@@ -155,7 +155,7 @@ class CandidateTrial:
 
     def _run_watched(self, trial: Findings, manifest: Object, migration: planned.Migration, answers: Answers) -> Object:
         """Run a migration while the running versions serve, as in a release, and keep asking them."""
-        sharing = [twin.twin for twin in self.running.services if twin.claims & migration.pod.claims]
+        sharing = [original.pod_name for original in self.running.services if original.claims & migration.pod.claims]
         self.box.remove(sharing)  # a volume may serve only one node
         for name in self._serving(trial):
             trial.downtime.watch_service(name, self._running_asker.watcher(name, answers[name]))
@@ -171,9 +171,9 @@ class CandidateTrial:
         return pod
 
     def _serving(self, trial: Findings) -> list[str]:
-        """Return the users of the data whose twins run. A long migration outlasts a twin's lifetime."""
-        users = [twin for twin in self.running.services if twin.name in self._users(trial)]
-        pods = {twin.name: self.box.client.get(POD, self.box.namespace, twin.twin) for twin in users}
+        """Return the users of the data whose sandbox pods run. A long migration outlasts a sandbox pod's lifetime."""
+        users = [original for original in self.running.services if original.name in self._users(trial)]
+        pods = {original.name: self.box.client.get(POD, self.box.namespace, original.pod_name) for original in users}
         return [name for name, pod in pods.items() if pod and pod["status"].get("phase") == "Running"]
 
     def _run_to_its_end(self, manifest: Object, seconds: int) -> Object:
@@ -216,25 +216,25 @@ class CandidateTrial:
         """Start the running versions anew, as a rollback does: some programs check the schema only when they start."""
         asked = self._with_startable_candidate(trials, coming)
         returning = replace(self.running, services=list(map(sandbox_pods.without_migration, self.running.services)))
-        self.box.remove([twin.twin for twin in returning.services])
-        in_turn = any(twin.claims for twin in returning.services)  # a volume may serve only one node
+        self.box.remove([original.pod_name for original in returning.services])
+        in_turn = any(original.claims for original in returning.services)  # a volume may serve only one node
         began = self.box.client.clock()
         unready = self._start([*([coming.released] if asked else []), *([] if in_turn else [returning])])
         start_seconds = self.box.client.clock() - began
-        self._judge_candidates(asked, coming, before, [twin for twin in unready if twin.is_planned])
+        self._judge_candidates(asked, coming, before, [original for original in unready if original.is_planned])
         if any(trial.failure for trial in trials):
             return
         if in_turn:
-            self.box.remove([twin.twin for twin in coming.released.services])
+            self.box.remove([original.pod_name for original in coming.released.services])
             unready = self._start([returning])
-        broken = self._judge_the_way_back(trials, before, {twin.name for twin in unready if not twin.is_planned})
+        broken = self._judge_the_way_back(trials, before, {original.name for original in unready if not original.is_planned})
         for trial in (trial for trial in asked if trial.service in broken):
             seconds = trial.downtime.failing_seconds(trial.service) + start_seconds
             trial.notes.append(f"the running {trial.service} will fail until the new one serves, for {about(seconds)}")
 
     def _with_startable_candidate(self, trials: Sequence[Findings], coming: planned.Planned) -> list[Findings]:
         """Without the running version's start, nothing tells whether a service can start in a closed namespace."""
-        startable = {twin.name for twin in coming.released.services}
+        startable = {original.name for original in coming.released.services}
         asked = [trial for trial in trials if trial.service in startable and self._users(trial)]
         for trial in (trial for trial in trials if trial not in asked):
             trial.gaps.append("the start of the candidate")
@@ -249,25 +249,25 @@ class CandidateTrial:
     ) -> None:
         for trial in trials:
             if unready:
-                names = listed([twin.name for twin in unready])
+                names = listed([original.name for original in unready])
                 trial.fail(f"the candidate of {names} does not start after the migration", coming.lacks(unready))
             else:
                 self._judge_candidate(trial, coming, sum((before[name] for name in self._users(trial)), ProbeResult()))
 
     def _judge_candidate(self, trial: Findings, coming: planned.Planned, earlier: ProbeResult) -> None:
         asker = SandboxProber(self.box, coming.released, coming.routing, self.context.progress)
-        heard = self._probe(asker, trial.service, earlier)
-        worse, lost = heard.worse_than(earlier, heard.removed)
-        trial.gaps += heard.gaps("the candidate", earlier)
+        probed = self._probe(asker, trial.service, earlier)
+        worse, lost = probed.worse_than(earlier, probed.removed)
+        trial.gaps += probed.gaps("the candidate", earlier)
         if not (worse or lost):
             return
         faults = "; ".join(breaking_changes.told(worse, lost))
         trial.fail(f"the candidate is worse than the running version: {faults}", coming.lacks(coming.released.services))
         self._note(f"The candidate of {trial.service} fails at:", [page.line for page in worse])
         self._note("The log of the candidate ends with:", asker.log(trial.service, _LOG_LINES))
-        if line := comparison.line_to_write(worse, heard.removed):
+        if line := comparison.line_to_write(worse, probed.removed):
             self._note("If these pages were removed on purpose, write below metadata.slipway in score.yaml:", [line])
-        if line := comparison.line_for_slower(worse, heard.slower):
+        if line := comparison.line_for_slower(worse, probed.slower):
             self._note("If these pages may take that long, write below metadata.slipway in score.yaml:", [line])
 
     def _judge_the_way_back(self, trials: Sequence[Findings], before: Answers, unready: Collection[str]) -> set[str]:
@@ -284,21 +284,21 @@ class CandidateTrial:
                 trial.gaps += gaps
         return broken
 
-    def _way_back(self, name: str, earlier: ProbeResult) -> tuple[list[Harm], list[str]]:
+    def _way_back(self, name: str, earlier: ProbeResult) -> tuple[list[BreakingChange], list[str]]:
         """Return the harms to a running version, and the gaps."""
-        heard = self._probe(self._running_asker, name, earlier)
-        worse, lost = heard.worse_than(earlier)
+        probed = self._probe(self._running_asker, name, earlier)
+        worse, lost = probed.worse_than(earlier)
         self._note(f"After the migration, the running version of {name} fails at:", [page.line for page in worse])
         if worse or lost:
             self._note("The log of the running version ends with:", self._running_asker.log(name, _LOG_LINES))
-        return breaking_changes.of_pages(name, worse, lost), heard.gaps("the running version", earlier)
+        return breaking_changes.of_pages(name, worse, lost), probed.gaps("the running version", earlier)
 
     def _start(self, releases: Sequence[services.Released]) -> list[Original]:
         """Return the services whose programs have run, but are not ready. Raise if the cluster is the cause."""
         waiting: dict[str, tuple[Original, Object]] = {}
         for released in releases:
             sandbox_pod_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
-            waiting |= {twin.twin: (twin, sandbox_pod_of(twin, 3 * self.seconds)) for twin in released.services}
+            waiting |= {original.pod_name: (original, sandbox_pod_of(original, 3 * self.seconds)) for original in released.services}
         unready = []
         while waiting:
             try:

@@ -24,7 +24,7 @@ _LOGIN = ("username", "password", "database")
 
 @dataclass(frozen=True)
 class Databases:
-    """``servers``: the live ones, whose twins run in ``namespace``."""
+    """``servers``: the live ones, whose sandbox pods run in ``namespace``."""
 
     context: BackupContext
     namespace: str
@@ -40,7 +40,7 @@ class Databases:
         run = execute.connect(self.context.kubeconfig)
         if part.kind == "mysql":
             server = self.servers[entries["host"].decode()]
-            target = execute.Target(self.namespace, server.twin, server.spec["containers"][0]["name"])
+            target = execute.Target(self.namespace, server.pod_name, server.spec["containers"][0]["name"])
             client = mariadb.InPod(target, user, password, name, run, seconds=seconds)
             return Database(part.name, mariadb.ENGINE, client)
         pod, login = self._way_to(copy)

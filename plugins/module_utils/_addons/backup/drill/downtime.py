@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.schema impo
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.access import Database
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.catalog import Element
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.locks import Barred
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import BreakingChange
 
 State = TypeVar("State", bound=Hashable)
 
@@ -91,21 +91,21 @@ class Downtime:
     def failing_seconds(self, service: str) -> float:
         return self.failures[service].longest.get(True, 0.0) if service in self.failures else 0.0
 
-    def told(self) -> tuple[list[Harm], list[str]]:
+    def told(self) -> tuple[list[BreakingChange], list[str]]:
         """Return the harms, and notes on all that is shorter."""
         found, notes = [], []
         for database, spells in self.locks.items():
             for table, barred, seconds in _distinct(spells.longest):
                 text = f"the migration {_WORDS[barred].format(table)} for {about(seconds)}"
                 if seconds >= HARMFUL_SECONDS and barred is not Barred.ROWS:
-                    found.append(breaking_changes.harm(breaking_changes.LOCKS, f"{database}/{table}", text))
+                    found.append(breaking_changes.breaking_change(breaking_changes.LOCKS, f"{database}/{table}", text))
                 else:
                     notes.append(text)
         for service in self.failures:
             seconds = self.failing_seconds(service)
             text = f"the running version of {service} fails for {about(seconds)} during the migration"
             if seconds >= HARMFUL_SECONDS:
-                found.append(breaking_changes.harm(breaking_changes.BREAKS, f"{service}:migration", text))
+                found.append(breaking_changes.breaking_change(breaking_changes.BREAKS, f"{service}:migration", text))
             elif seconds >= _TOLD_SECONDS:
                 notes.append(text)
         more = [f"and {len(notes) - _MOST_NOTES} more such notes"] if len(notes) > _MOST_NOTES else []

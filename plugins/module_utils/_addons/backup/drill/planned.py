@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.dr
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, migrated, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, NETWORK_POLICY, SECRET, SERVICE, Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import routing_objects
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import routing_objects
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import CLOSED, FENCE, OPEN_PORT, TWIN, isolation_failure
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import CLOSED, FENCE, OPEN_PORT, POD_LABEL, isolation_failure
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards
@@ -50,8 +50,8 @@ class Sandbox:
         return self.client.apply(kind, manifest | {"metadata": manifest["metadata"] | {"namespace": self.namespace}}).object
 
     def stop(self) -> None:
-        """Delete the pods of ``twins``, which keep the copies' claims from being deleted."""
-        self.client.map(lambda pod: self.client.delete(POD, self.namespace, pod["metadata"]["name"]), self.client.find(POD, self.namespace, TWIN))
+        """Delete the pods of ``sandbox_pods``, which keep the copies' claims from being deleted."""
+        self.client.map(lambda pod: self.client.delete(POD, self.namespace, pod["metadata"]["name"]), self.client.find(POD, self.namespace, POD_LABEL))
 
     def remove(self, names: Sequence[str], patient: bool = True) -> None:
         """Delete these pods. ``patient``: return when their names and their claims are free."""
@@ -61,17 +61,17 @@ class Sandbox:
                 raise NotReady(f"the pod {self.namespace}/{name} is still being deleted: check its node")
 
     def run(self, pods: Sequence[Object], seconds: float) -> list[Object]:
-        """Start pods of ``twins``, and return them when they are ready. Raise ``NotReady`` with the cause."""
+        """Start pods of ``sandbox_pods``, and return them when they are ready. Raise ``NotReady`` with the cause."""
         started = self.client.map(self.put, pods)
         try:
-            return ready_within(self.client, seconds, started, TWIN, self.progress)
+            return ready_within(self.client, seconds, started, POD_LABEL, self.progress)
         except NotReady as error:
             if error.facts.get("container") == CLOSED:
                 self._check_isolation(error)
             raise
 
     def _check_isolation(self, error: NotReady) -> None:
-        """Blame the pod network if the probe before a twin has failed: the advice for a crashed program can't help."""
+        """Blame the pod network if the probe before a sandbox pod has failed: the advice for a crashed program can't help."""
         pod = self.client.get(POD, self.namespace, error.facts["pod"])
         if cause := isolation_failure(pod or {}):
             facts = error.facts | {"next_step": _ISOLATE}
@@ -80,10 +80,10 @@ class Sandbox:
 
 def policy() -> Object:
     """Permit only connections within the namespace. A kind adds a policy for the store, or for a copy outside the cluster."""
-    inside = {"podSelector": {"matchExpressions": [{"key": TWIN, "operator": "NotIn", "values": [FENCE]}]}}
+    inside = {"podSelector": {"matchExpressions": [{"key": POD_LABEL, "operator": "NotIn", "values": [FENCE]}]}}
     egress = [
         {"to": [inside]},
-        {"to": [{"podSelector": {"matchLabels": {TWIN: FENCE}}}], "ports": [{"port": OPEN_PORT, "protocol": "TCP"}]},
+        {"to": [{"podSelector": {"matchLabels": {POD_LABEL: FENCE}}}], "ports": [{"port": OPEN_PORT, "protocol": "TCP"}]},
     ]
     spec = {"podSelector": {}, "policyTypes": ["Ingress", "Egress"], "ingress": [{"from": [{"podSelector": {}}]}], "egress": egress}
     return NETWORK_POLICY.manifest("closed", spec=spec)

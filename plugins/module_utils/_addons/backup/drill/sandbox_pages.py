@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the twins of services for their pages, and follow their links: a copy is the one place where that is harmless."""
+"""Ask the sandbox pods of services for their pages, and follow their links: a copy is the one place where that is harmless."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.dr
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, requests, visiting
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.comparison import Difference, compare
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import Survey
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import asking, requests, visiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.comparison import Difference, compare
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.judge import Answer
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.pages import Survey
 
 
 @dataclass(frozen=True)
@@ -65,7 +65,7 @@ class ProbeResult:
 
 @dataclass(frozen=True)
 class SandboxProber:
-    """A twin is a bare pod without routes, so the objects of its original stand in."""
+    """A sandbox pod is a bare pod without routes, so the objects of its original stand in."""
 
     box: Sandbox
     released: Released
@@ -73,7 +73,7 @@ class SandboxProber:
     progress: Progress
 
     def probe(self, name: str, earlier: ProbeResult | None = None) -> ProbeResult:
-        """Wait until a twin answers, and visit its pages, also those that it had ``earlier``."""
+        """Wait until a sandbox pod answers, and visit its pages, also those that it had ``earlier``."""
         asker, own = self._asking(name)
         answers = asker.ask({name: own}, asking.THOROUGH)[name]
         # A link that works only once, such as one that marks a message as read, must not count against the migration.
@@ -81,7 +81,7 @@ class SandboxProber:
         return ProbeResult(answers, visiting.visit(asker, name, own, follow_links=True, earlier=known))
 
     def watcher(self, name: str, earlier: ProbeResult) -> Callable[[], bool]:
-        """Return a function that asks for the pages that a twin had ``earlier``, and tells whether one is worse.
+        """Return a function that asks for the pages that a sandbox pod had ``earlier``, and tells whether one is worse.
 
         It is a user who has signed in before, and stays.
         """
@@ -104,14 +104,14 @@ class SandboxProber:
         return asker, [request for request in own if not request.redirect]  # no gateway serves the closed namespace
 
     def log(self, name: str, lines: int) -> list[str]:
-        twin = self._original(name)
-        return self.box.client.log(self.box.namespace, twin.twin, twin.spec["containers"][0]["name"], lines=lines)
+        original = self._original(name)
+        return self.box.client.log(self.box.namespace, original.pod_name, original.spec["containers"][0]["name"], lines=lines)
 
     def _original(self, name: str) -> Original:
         return next(service for service in self.released.services if service.name == name)
 
     def _subject(self, cluster: Cluster, namespace: str, name: str) -> Subject:
-        pod = cluster.need(POD, namespace, self._original(name).twin)
+        pod = cluster.need(POD, namespace, self._original(name).pod_name)
         original = self.released.deployments[name]
         single = original | {"spec": original["spec"] | {"replicas": 1}, "status": {}}
         return Subject(namespace, name, single, (pod,))

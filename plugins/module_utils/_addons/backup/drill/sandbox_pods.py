@@ -1,8 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create a twin of a workload for the drill's namespace: a single pod with the same images and settings, whose connections end at the copies. Pure.
+"""Create the sandbox pod of a workload: a single pod in the drill's namespace, with the same images and settings. Pure.
 
-A twin keeps the host names of its bindings, because programs check them against certificates. Its /etc/hosts leads them to the copies.
+It keeps the host names of its bindings, because programs check them against certificates. Its /etc/hosts leads them to
+the copies.
 """
 
 from __future__ import annotations
@@ -19,10 +20,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN
 
-TWIN = "slipway.platform/twin"
+POD_LABEL = "slipway.platform/twin"
 FENCE = "fence"
 CLOSED, _MIGRATE = "slipway-closed", "slipway-migrate"
-"""The containers that run before those of a twin."""
+"""The containers that run before those of a sandbox pod."""
 OPEN_PORT, CLOSED_PORT = 8080, 8081
 """The pod ``FENCE`` listens on both, and the network policy permits only the first."""
 
@@ -49,7 +50,7 @@ _REFERENCES = {"secret": "Secret", "secretRef": "Secret", "secretKeyRef": "Secre
 class Original:
     """A live workload. ``name``: that of its Service, if it has ``ports``. ``spec``: of its pods.
 
-    ``is_planned``: it is as a plan would leave it. Its twin has another name, so that both versions can run.
+    ``is_planned``: it is as a plan would leave it. Its sandbox pod has another name, so that both versions can run.
     ``aliases``: its further names in its namespace. ``is_awaited``: as a server, it is ready before the services start.
     """
 
@@ -62,7 +63,7 @@ class Original:
     is_awaited: bool = True
 
     @property
-    def twin(self) -> str:
+    def pod_name(self) -> str:
         if self.is_planned:
             return renamed(f"{self.namespace}/planned", f"new-{self.name}")
         return renamed(self.namespace, self.name)
@@ -172,19 +173,19 @@ def pod(original: Original, claims: Mapping[str, str], addresses: Mapping[str, s
         "terminationGracePeriodSeconds": 1,
         "volumes": [_volume(each, claims) for each in spec.get("volumes") or ()],
     }
-    return POD.manifest(original.twin, labels={TWIN: original.twin}, spec=spec)
+    return POD.manifest(original.pod_name, labels={POD_LABEL: original.pod_name}, spec=spec)
 
 
-def isolation_failure(twin: Object) -> str:
-    """Return why the container ``CLOSED`` has kept a twin from starting, or ""."""
-    probes = [status for status in container_statuses(twin) if status["name"] == CLOSED]
+def isolation_failure(pod: Object) -> str:
+    """Return why the container ``CLOSED`` has kept a sandbox pod from starting, or ""."""
+    probes = [status for status in container_statuses(pod) if status["name"] == CLOSED]
     end = last_end(probes[0]) if probes else {}
     return str(end.get("message", "")).strip()
 
 
 def service(original: Original) -> Object:
     ports = [{key: value for key, value in port.items() if key != "nodePort"} for port in original.ports]
-    return SERVICE.manifest(original.twin, spec={"selector": {TWIN: original.twin}, "ports": ports})
+    return SERVICE.manifest(original.pod_name, spec={"selector": {POD_LABEL: original.pod_name}, "ports": ports})
 
 
 def settings(live: Object, data: Mapping[str, str]) -> Object:
@@ -202,9 +203,9 @@ def tools(live: Object) -> Original:
 
 
 def fence(original: Original) -> Object:
-    """Return the pod at which each twin tries the network policy before it starts. ``original``: from ``tools``."""
+    """Return the pod at which each sandbox pod tries the network policy before it starts. ``original``: from ``tools``."""
     spec = original.spec | {"automountServiceAccountToken": False, "imagePullSecrets": _pulling(original), "terminationGracePeriodSeconds": 1}
-    return POD.manifest(FENCE, labels={TWIN: FENCE}, spec=spec)
+    return POD.manifest(FENCE, labels={POD_LABEL: FENCE}, spec=spec)
 
 
 def _pulling(original: Original) -> list[Object]:

@@ -50,7 +50,7 @@ class Released:
     """The live workloads at the start of the drill, so that a release during it changes nothing. ``servers``: by the host in their binding.
 
     ``left_out``: the services whose migration is superseded, and so does not run on the copies.
-    ``with_workers``: the services that have further processes, which get no twin.
+    ``with_workers``: the services that have further processes, which get no sandbox pod.
     ``deployments``: that of each service.
     """
 
@@ -62,7 +62,7 @@ class Released:
     deployments: Mapping[str, Object] = field(default_factory=dict)
 
     def gaps(self, service: Original) -> list[str]:
-        """Return the things that the start of a service's twin does not show."""
+        """Return the things that the start of a service's sandbox pod does not show."""
         unprobed = [] if service.has_own_probe else ["whether a program without a readinessProbe works"]
         workers = ["the start of workers"] if service.name in self.with_workers else []
         return [*unprobed, *workers]
@@ -96,7 +96,7 @@ def with_servers(client: Client, services: Sequence[Original], settings: Setting
     hosts = {host for each in settings.values() if (host := host_of(each))}
     servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
     services, companions = _with_companions(client, services)
-    servers |= {each.twin: each for each in companions}
+    servers |= {each.pod_name: each for each in companions}
     return Released(services, servers, {**settings, **settings_of(client, list(servers.values()))})
 
 
@@ -229,7 +229,7 @@ def connect(
     fence: Object,
     seconds: int,
 ) -> Callable[[Original, int], Object]:
-    """Provide the settings and servers of a release. Return the function that creates a twin with a lifetime."""
+    """Provide the settings and servers of a release. Return the function that creates a sandbox pod with a lifetime."""
     served = {part.name: copy.access for part, copy in copies.items() if "host" in copy.access}
     bindings = [(each, served[name]) for (_, _, name), each in released.settings.items() if name in served]
     reached = [(host_of(binding), access) for binding, access in bindings if host_of(binding)]
@@ -244,7 +244,7 @@ def connect(
     def sandbox_pod_of(original: Original, lifetime: int) -> Object:
         return sandbox_pods.pod(original, _claims(original, copies), addresses, fence, lifetime)
 
-    if absent := [server for server in servers if not box.client.get(POD, box.namespace, server.twin)]:
+    if absent := [server for server in servers if not box.client.get(POD, box.namespace, server.pod_name)]:
         _start_servers(box, absent, sandbox_pod_of, seconds)
     return sandbox_pod_of
 

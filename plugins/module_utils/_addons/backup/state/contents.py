@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.ta
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RELEASE, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
@@ -98,7 +98,7 @@ def moved(state: State, registry: str) -> State:
         revisions.append(replace(each, manifests=manifests, digest=history.digest_of(manifests)))
     documents = dict(state.documents)
     for path in documents.keys() & {
-        f"{description_store.GROUP}/{description_store.INDEX}",
+        f"{spec_store.GROUP}/{spec_store.INDEX}",
         *(f"{cache.GROUP}/results/{role}_result.json" for role in ("image", "release")),
     }:
         text = move(documents[path].decode())

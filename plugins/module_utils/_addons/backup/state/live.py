@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import SET, Stored, from_object, to_object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies as ledgers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
@@ -68,7 +68,7 @@ def put_files(place: ClusterAccess, state: State, key_files: Mapping[str, str], 
     if over:
         # The results of the roles describe a cluster that is gone.
         yield from cache.put(backend, {name: each for name, each in state.group(cache.GROUP).items() if not name.startswith("results/")})
-        description_store.put(backend.state_dir, state.group(description_store.GROUP))
+        spec_store.put(backend.state_dir, state.group(spec_store.GROUP))
     records, here = b"".join(state.group(ledgers.GROUP).values()), read_file(ledger, KEPT) if ledger.exists() else b""
     if records != here and records.startswith(here):
         files.make_private_folder(ledger.parent)
@@ -100,7 +100,7 @@ def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) ->
     if state.managed and not mirrored:  # also if the provider has become local since
         yield from in_aws.open_store(place.given.secrets, place.progress).put_back(_saved(place, state, spared), over)
     if over:
-        description_store.put(place.backend.state_dir, state.group(description_store.GROUP))
+        spec_store.put(place.backend.state_dir, state.group(spec_store.GROUP))
     yield from _put_documents(cluster, state, over)
     if state.revisions and (over or not history.read(client, namespace, namespace)):
         secrets.ensure_namespace(client, namespace, {})
@@ -118,7 +118,7 @@ def _saved(place: ClusterAccess, state: State, spared: str) -> stores.Saved:
 
 def _put_documents(cluster: Store, state: State, over: bool) -> Iterator[str]:
     here = {f"{each.group}/{each.name}": each for each in cluster.read()}
-    for path, content in sorted(state.documents.items(), key=lambda item: item[0].endswith(f"/{description_store.INDEX}")):
+    for path, content in sorted(state.documents.items(), key=lambda item: item[0].endswith(f"/{spec_store.INDEX}")):
         group, _, name = path.partition("/")
         seen = here.get(path)
         if group == confirmation.GROUP:  # each line begins with its time

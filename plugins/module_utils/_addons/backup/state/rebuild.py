@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.choose import Chosen, as_released
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents, history
@@ -313,6 +313,6 @@ class Rebuild:
 
     def _released(self, scope: Mapping[str, Any], services: Sequence[Mapping[str, Any]]) -> Result:
         own = self.place.cluster if self.plan.restored or not self.plan.over else None
-        state = ReleaseState(scope, None, description_store.Kept(own, self.place.backend.state_dir), self._revisions())
+        state = ReleaseState(scope, None, spec_store.Kept(own, self.place.backend.state_dir), self._revisions())
         results = {f"{role}_result": self._state.results[role] for role in ("image", "release") if role in self._state.results and self.plan.over}
         return Result(serving=as_released(state, checkout.listed(services, Path(scope["project_dir"]))), results_of_roles=results)

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store, plan, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import plan, spec_store, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.candidates import Folder
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import served
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import model
@@ -82,7 +82,7 @@ class Environment:
             store, namespace = self._store()
             revisions = history.read(store.client, namespace, namespace)
             if (current := history.current(revisions)) and not history.pending(revisions):
-                found = served.versions(current.manifests, description_store.entries(store))
+                found = served.versions(current.manifests, spec_store.entries(store))
                 return {name for name, each in found.items() if each.entry and each.entry.alias == build} >= {*services}
         return False
 

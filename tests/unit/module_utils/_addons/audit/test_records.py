@@ -30,7 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Server
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import drills, ledger, settings, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, drills, ledger, settings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, cosign, discovery, dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import KeyFile
@@ -106,7 +106,7 @@ class World:
             return found
 
     def _statement(self, kind: str, fields: dict[str, Any]) -> Statement:
-        return Statement(statements.predicate_type(kind), (Subject("shop", self.pushed.digest),), statements.predicate(kind, fields, "ci", self.said_at))
+        return Statement(attestations.predicate_type(kind), (Subject("shop", self.pushed.digest),), attestations.predicate(kind, fields, "ci", self.said_at))
 
     def _registry(self) -> None:
         fake = self.servers.fake
@@ -408,7 +408,7 @@ def test_an_item_names_the_gaps_of_its_record(world: World, key: str, differs: d
 
 @pytest.mark.parametrize(
     ("kind", "state"),
-    [("https://spdx.dev/Document", PROVEN), (statements.predicate_type("scanned"), UNKNOWN)],
+    [("https://spdx.dev/Document", PROVEN), (attestations.predicate_type("scanned"), UNKNOWN)],
 )
 def test_only_a_huge_statement_that_is_judged_leaves_a_gap(world: World, kind: str, state: State) -> None:
     def attach(_world: World) -> None:

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.status import judge, task
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Changed, Kept, Point
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from support.prod import running_prod
 
 NOW = datetime(2026, 11, 23, 10, tzinfo=UTC)

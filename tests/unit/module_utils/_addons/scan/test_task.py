@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.scan impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, referrers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import sbom
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
@@ -92,7 +92,7 @@ def scan(prod, *references, **options):
 def signed(prod, reference):
     with signing.connect(prod.registry) as registry:
         found = attached.read(registry, "shop", Digest.parse(reference.partition("@")[2]), Trust.from_files({"ci": prod.folder / "ci.pub"}))
-    return [fact.predicate for fact in statements.facts(found.statements)]
+    return [fact.predicate for fact in attestations.facts(found.statements)]
 
 
 def ids(image):

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history, sleep_record
 from support import kube_api, stored
 from support.kube_api import Fault, KubeApi
@@ -142,4 +142,4 @@ def test_an_environment_wakes_that_an_earlier_release_put_to_sleep(cluster: Clus
     cluster.store.write(sleep_record.GROUP, "night", json.dumps(kept["record"]).encode(), None)
     cluster.wake()
     assert cluster.levels == {"web": 3, "postgres": 1, "report": 1}
-    statements.check(statements.type_of(kept["statement"]["predicateType"]), kept["statement"]["predicate"])
+    attestations.check(attestations.type_of(kept["statement"]["predicateType"]), kept["statement"]["predicate"])

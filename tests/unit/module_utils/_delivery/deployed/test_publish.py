@@ -62,7 +62,7 @@ class Stage:
 
     def say(self, kind, name, number, **fields):
         attest.attest(
-            [attest.StatementSpec(kind, self.image(name, number), {"environment": "stage", **fields})], KEYS["stage"], lambda _: self.registry, self.now
+            [attest.AttestationSpec(kind, self.image(name, number), {"environment": "stage", **fields})], KEYS["stage"], lambda _: self.registry, self.now
         )
 
     def manifests(self, services):

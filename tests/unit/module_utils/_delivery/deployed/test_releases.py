@@ -10,7 +10,7 @@ from contextlib import contextmanager
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle, description_store
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle, spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import task
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
@@ -118,7 +118,7 @@ class Place:
 
     def lose_descriptions(self):
         store = Store.of(self.store)
-        for document in store.read(description_store.GROUP):
+        for document in store.read(spec_store.GROUP):
             store.delete(document)
 
 
@@ -611,7 +611,7 @@ def test_one_service_is_deployed_while_the_others_stay_or_stay_out(world, stage)
     edit(2, "shop", "till", "stock")
     deploy(2, "shop")
     assert stage.runs() == {"shop": (2, 2), "till": (1, 1)}
-    aliases = {entry.service: entry.alias for entry in description_store.entries(Store.of(stage.store))}
+    aliases = {entry.service: entry.alias for entry in spec_store.entries(Store.of(stage.store))}
     assert aliases == {"shop": "build-2", "till": "build-1"}
     with pytest.raises(Refused, match="there is no service shpo that is built from source; there are: shop, till, stock"):
         deploy(2, "shpo")

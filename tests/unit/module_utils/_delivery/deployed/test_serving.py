@@ -9,7 +9,7 @@ from functools import partial
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.released import History
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -66,7 +66,7 @@ def test_a_fresh_clone_keeps_what_was_promoted_and_applies_the_inventory(promote
 def test_a_checkout_needs_a_bypass_that_the_policy_accepts(promoted):
     def bypass():
         store = Store.of(promoted.store)
-        return History(history.read(store.client, "hello", "hello"), description_store.entries(store)).bypass("shop")
+        return History(history.read(store.client, "hello", "hello"), spec_store.entries(store)).bypass("shop")
 
     promoted.bypass(by="ci")
     promoted.bypass(by="eve")

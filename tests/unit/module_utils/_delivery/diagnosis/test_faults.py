@@ -15,12 +15,12 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import shortened
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import listeners
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.listeners import Listener, Sockets
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis import image, report, serving
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.sight import Folder, HostReplies, Sight
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import listeners
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.judge import Answer
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.listeners import Listener, Sockets
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import validate
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import merged
 from support import score

@@ -10,9 +10,9 @@ from ipaddress import ip_address
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.listeners import Listener, Sockets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis import in_manifests, report
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.diagnosis.sight import Sight
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.listeners import Listener, Sockets
 from support import score
 from support.own_manifests import deployment, pod, put, render, service
 

@@ -17,11 +17,20 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import soak
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import digests_needed, evaluate, forecast, outcome
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Hearing, Release, Verdict, moment, past, span
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    Candidate,
+    Facts,
+    Release,
+    SoakProbeResult,
+    Verdict,
+    moment,
+    past,
+    span,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, _policy, check_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.signatures import Signatures
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 
 NOW = datetime(2026, 11, 23, 10, 0, tzinfo=UTC)  # a Monday, 11:00 in Berlin
 HOUR = timedelta(hours=1)
@@ -675,16 +684,16 @@ def test_a_verification_names_what_it_has_not_examined():
 
 
 @pytest.mark.parametrize(
-    ("hearing", "code", "told"),
+    ("probe_result", "code", "told"),
     [
         (None, "ok", "are required"),
-        (Hearing(), "ok", "it still answers"),
-        (Hearing(unasked="no route"), "ok", "whether it still answers is unknown: no route"),
-        (Hearing(failure="503"), "no_answer", "does not answer in stage any more: 503"),
+        (SoakProbeResult(), "ok", "it still answers"),
+        (SoakProbeResult(unasked="no route"), "ok", "whether it still answers is unknown: no route"),
+        (SoakProbeResult(failure="503"), "no_answer", "does not answer in stage any more: 503"),
     ],
 )
-def test_a_soak_counts_unless_the_service_has_stopped_answering(hearing, code, told):
-    found = verdict("soak", replace(GOOD, hearing=hearing))
+def test_a_soak_counts_unless_the_service_has_stopped_answering(probe_result, code, told):
+    found = verdict("soak", replace(GOOD, probe_result=probe_result))
     assert (found.code, found.reason.endswith(told)) == (code, True)
 
 

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import COSIGN, FOREIGN
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import LONG_AGO, Candidate, Facts, Release, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import _policy, check_text, load
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
 from cryptography.hazmat.primitives.asymmetric import ec
 from support.calls import calls

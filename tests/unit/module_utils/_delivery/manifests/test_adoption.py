@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import served
 from support import score
 from support.own_manifests import BOARD, IMAGE, check, deployment, pod, put, refusal, render, repository, service, thing

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import Kept
 from support.own_manifests import chart, claim, deployment, put, render, service, thing
 
 pytestmark = pytest.mark.slow

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.ship impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OWN_FILES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import Kept
 from support import score, stored
 from support.own_manifests import check, deployment, pod, put, refusal, render, repository, service, thing
 

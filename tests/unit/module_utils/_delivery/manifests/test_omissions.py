@@ -11,7 +11,7 @@ from contextlib import suppress
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import Kept
 from support import pod_security, score
 from support.own_manifests import check, claim, database, deployment, pod, refusal, render, service, thing
 

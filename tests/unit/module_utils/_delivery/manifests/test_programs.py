@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.download
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import Kept
 from support import score, stored
 from support.own_manifests import BOARD, chart, check, deployment, pod, put, refusal, render, repository, service, thing, with_annotation
 from support.pod_security import violations

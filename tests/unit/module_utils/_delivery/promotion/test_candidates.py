@@ -8,7 +8,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import candidates, soak_times, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, candidates, soak_times
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, State
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
@@ -43,8 +43,8 @@ class Registry:
 
     def sign(self, where, service, image, kind, key=KEY, **fields):
         self.now += timedelta(minutes=1)
-        said = statements.predicate(kind, {"environment": where, **fields}, key.name, self.now)
-        statement = Statement(statements.predicate_type(kind), (Subject(f"{where}/{service}", image.digest),), said)
+        said = attestations.predicate(kind, {"environment": where, **fields}, key.name, self.now)
+        statement = Statement(attestations.predicate_type(kind), (Subject(f"{where}/{service}", image.digest),), said)
         attached.attach(self.client, f"{where}/{service}", image, statement, key)
 
     def candidate(self, version="v1.0.0", plans=()):

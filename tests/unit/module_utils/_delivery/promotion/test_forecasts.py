@@ -60,7 +60,7 @@ class Way:
         self.stage.release(version, sql)
         trail = Trail.of(record.read(self.stage.client, "hello", "hello"), self.image(version))
         fields = {"environment": "stage", "passed": True, "schema": schema or (trail and trail.to_json())}
-        said = attest.StatementSpec("verified", f"{self.fake.host}/stage/hello@{self.image(version)}", fields)
+        said = attest.AttestationSpec("verified", f"{self.fake.host}/stage/hello@{self.image(version)}", fields)
         attest.attest([said], self.keys[by], lambda _: self.registry, datetime.now(UTC))
 
     def in_prod(self, version: int, sql: str = "") -> None:

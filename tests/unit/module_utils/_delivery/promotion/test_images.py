@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import images, ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, images, ledger
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
 from support.signing import key
@@ -29,8 +29,8 @@ def promote(path: Path, *versions: str) -> None:
         digest = Digest.of(version.encode())
         after = {"service": "hello", "version": version, "reference": reference(version)}
         fields = {"environment": "stage", "from": None, "plan": version, "gates": [], "approvals": [], "before": before, "after": after}
-        said = statements.predicate("promoted", fields, "ci", datetime.now(UTC))
-        envelope = dsse.envelope(PAYLOAD_TYPE, encode(Statement(statements.predicate_type("promoted"), (Subject("hello", digest),), said)), CI)
+        said = attestations.predicate("promoted", fields, "ci", datetime.now(UTC))
+        envelope = dsse.envelope(PAYLOAD_TYPE, encode(Statement(attestations.predicate_type("promoted"), (Subject("hello", digest),), said)), CI)
         ledger.append(path, [envelope], TRUST, "stage")
         before = {"version": version, "digest": str(digest)}
 

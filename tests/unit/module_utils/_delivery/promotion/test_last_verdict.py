@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Rejected
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import last_verdict
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 
 NOON = datetime(2027, 1, 1, 12, tzinfo=UTC)
 STARTED = SimpleNamespace(command=lambda playbook, **variables: " ".join(map(str, [playbook, *variables.values()])))

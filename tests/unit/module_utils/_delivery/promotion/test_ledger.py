@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements, way_back
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, ledger, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import KeyFile
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
@@ -32,7 +32,7 @@ def envelope(number: int, signer: KeyFile = CI, subject: str = "", **predicate: 
     said: dict[str, Any] = {"environment": "prod", "by": "ci", "time": stamp(START + timedelta(minutes=number)), "after": {"service": "hello"}}
     said |= {"plan": "sha256:1", "gates": [], "approvals": [], "before": {}} | predicate
     about = Subject("hello", Digest.of((subject or str(number)).encode()))
-    return dsse.envelope(PAYLOAD_TYPE, encode(Statement(statements.predicate_type("promoted"), (about,), said)), signer)
+    return dsse.envelope(PAYLOAD_TYPE, encode(Statement(attestations.predicate_type("promoted"), (about,), said)), signer)
 
 
 @pytest.fixture

@@ -37,7 +37,7 @@ class Prod:
         return Rejections.of({"environment": "prod", "policy": str(self.policy), **places})
 
     def say(self, kind, key, where="stage", /, **fields):
-        return attest.attest([attest.StatementSpec(kind, f"{self.host}/{where}/shop@{self.digest}", fields)], key, lambda _: self.client, NOW)
+        return attest.attest([attest.AttestationSpec(kind, f"{self.host}/{where}/shop@{self.digest}", fields)], key, lambda _: self.client, NOW)
 
     def reject(self, by, environment="prod", where="stage"):
         return self.say("rejected", KEYS[by], where, reason="loses orders", environment=environment or None)

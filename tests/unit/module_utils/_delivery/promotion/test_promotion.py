@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attest, audit, plan, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attest, attestations, audit, plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import record as recording
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared, Request, Service, prepare
@@ -85,7 +85,7 @@ class World:
         return self.fake.add_manifest(repository, index, *tags)
 
     def say(self, digest: str, kind: str, by: str = "ci", repository: str = "stage/hello", **fields: Any) -> attest.Result:
-        wanted = attest.StatementSpec(kind, f"{self.fake.host}/{repository}@{digest}", fields)
+        wanted = attest.AttestationSpec(kind, f"{self.fake.host}/{repository}@{digest}", fields)
         return attest.attest([wanted], self.keys[by], self.connect, self.now)
 
     def soaked(self, digest: str) -> None:
@@ -461,7 +461,7 @@ def test_what_is_said_twice_is_there_once(world: World) -> None:
 
 def test_an_image_that_was_built_before_gets_its_result_once(world: World) -> None:
     image = f"{world.fake.host}/stage/hello@{world.image('v1.4.0-rc.1')}"
-    wanted = [attest.StatementSpec("tested", image, {"suite": "unit", "passed": True}, once=True)]
+    wanted = [attest.AttestationSpec("tested", image, {"suite": "unit", "passed": True}, once=True)]
     assert [attest.attest(wanted, world.keys[by], world.connect, world.now).changed for by in ("ada", "ci", "ci")] == [True, True, False]
 
 
@@ -501,10 +501,10 @@ def count_only(world: World, records: str = "", upstream: str = "") -> None:
 def promoted(world: World, digest: str, by: str) -> None:
     """A record as anybody can make one who has a key, without our modules."""
     nothing: dict[str, Any] = {"gates": [], "approvals": [], "before": {}, "after": {"service": "hello", "version": "v1.3.0"}}
-    predicate = statements.predicate("promoted", {"environment": "prod", "plan": "sha256:" + "0" * 64, **nothing}, by, world.now)
+    predicate = attestations.predicate("promoted", {"environment": "prod", "plan": "sha256:" + "0" * 64, **nothing}, by, world.now)
     registry = world.connect(world.fake.host)
     subject = registry.manifest("stage/hello", digest).descriptor
-    statement = Statement(statements.predicate_type("promoted"), (Subject("stage/hello", subject.digest),), predicate)
+    statement = Statement(attestations.predicate_type("promoted"), (Subject("stage/hello", subject.digest),), predicate)
     attached.attach(registry, "stage/hello", subject, statement, world.keys[by])
 
 

@@ -13,8 +13,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import excuses, findings, policy, scans, soak, verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import evaluate
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Release, Stay
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, environments, repeats
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import environments, repeats, signed_specs
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attestations import Fact
 
 START = datetime(2027, 1, 1, tzinfo=UTC)
 DIGEST, OTHER = (f"sha256:{each * 64}" for each in "ab")
@@ -104,7 +104,7 @@ def said(rules, year, facts):
     for stays in ({}, {DIGEST: Stay(START)}):
         for description in ("d0", "d1", "d2"):
             known = Facts((*facts, *year.elsewhere), releases={"stage": release}, stays=stays)
-            known = described.about(rules, known, DIGEST, description)
+            known = signed_specs.about(rules, known, DIGEST, description)
             found += evaluate(rules, CANDIDATE, known, year.now)
             found += [verified.standing(rules.part(soak.Soak).verified, DIGEST, known, year.now)]
     # Another image has all findings that this one ever had, and is to replace it.

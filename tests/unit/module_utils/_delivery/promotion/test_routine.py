@@ -14,8 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import nights
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import repeats, soak_times, statements
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import StatementSpec, attest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, repeats, soak_times
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import AttestationSpec, attest
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Request
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
@@ -33,7 +33,7 @@ class Shop:
         self.fake, self.registry, self.image = fake, registry, signing.push(registry, "stage")
 
     def say(self, where, kind, now=START, **fields):
-        wanted = StatementSpec(kind, f"{self.fake.host}/{where}@{self.image.digest}", fields)
+        wanted = AttestationSpec(kind, f"{self.fake.host}/{where}@{self.image.digest}", fields)
         return attest([wanted], KEYS[where], lambda _: self.registry, now).changed
 
     def day(self, where, number):
@@ -54,8 +54,8 @@ class Shop:
 
     def facts(self, where, kind):
         found = attached.read(self.registry, where, self.image.digest, TRUST).statements
-        assert statements.problems(found) == ()
-        return [fact for fact in statements.facts(found) if fact.type == kind]
+        assert attestations.problems(found) == ()
+        return [fact for fact in attestations.facts(found) if fact.type == kind]
 
     def promote(self, version):
         source, destination = (Reference.parse(f"{self.fake.host}/{each}") for each in ("stage:one", "prod"))

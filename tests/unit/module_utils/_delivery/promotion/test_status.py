@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store, health, ledger, plan, report, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, health, ledger, plan, report, spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.status import Result, Told, findings, lines, status
@@ -84,7 +84,7 @@ def start(api: KubeApi, name: str, digest: str, service: str = "hello") -> None:
 def record(path: Path, plan_hash: str = "sha256:1", digest: str = GOOD, version: str = "v1.4.0") -> None:
     after = {"service": "hello", "version": version, "digest": digest, "contents": [], "containers": {"web": digest}}
     fields = {"environment": "prod", "plan": plan_hash, "gates": [], "approvals": [], "before": {}, "after": after}
-    said = Statement(statements.predicate_type("promoted"), (Subject("hello", Digest.parse(digest)),), statements.predicate("promoted", fields, "ci", NOON))
+    said = Statement(attestations.predicate_type("promoted"), (Subject("hello", Digest.parse(digest)),), attestations.predicate("promoted", fields, "ci", NOON))
     ledger.append(path, [dsse.envelope(PAYLOAD_TYPE, encode(said), CI)], TRUST, "prod")
 
 
@@ -269,8 +269,8 @@ def test_in_a_promoted_environment_a_rollback_is_intended_and_an_image_without_a
     assert (result.as_intended, ["which no record or bypass covers" in text for text in both(result)]) == ("no", [True, True])
     assert show(api, tmp_path, problem="the ledger is damaged").as_intended == "unknown"
     bypass = {"by": "ada", "reason": "the registry is down", "expires": "2026-11-22T00:00:00Z"}
-    entry = description_store.Entry("hello", f"x.io/prod/hello@{Digest.of(b'checkout')}", "", "0/score.yaml", "", bypass=bypass)
-    description_store.Kept(Store(Client(connect(api.kubeconfig(tmp_path))), "kube-system", "prod"), tmp_path).add([entry], [])
+    entry = spec_store.Entry("hello", f"x.io/prod/hello@{Digest.of(b'checkout')}", "", "0/score.yaml", "", bypass=bypass)
+    spec_store.Kept(Store(Client(connect(api.kubeconfig(tmp_path))), "kube-system", "prod"), tmp_path).add([entry], [])
     result = show(api, tmp_path)
     assert result.as_intended == "yes"
     assert all(words in text for text in both(result) for words in ("bypass by ada", "the registry is down"))

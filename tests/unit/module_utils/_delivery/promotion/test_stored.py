@@ -19,11 +19,11 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.pages import Survey
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import tried
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import data_facts, ledger, plan, sent, statements, summary
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.pages import Survey
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, data_facts, ledger, plan, sent, summary
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared, Request, Service, prepare
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
@@ -58,7 +58,7 @@ def test_the_ledger_opens_and_goes_on(tmp_path: Path, trust: Trust) -> None:
     assert (found.problem, [one.release["version"] for one in found.records]) == ("", ["v1.4.0", "v1.5.0"])
     key = signing.key("new")
     fields = {**found.records[1].statement.predicate, "plan": "sha256:3", "before": found.records[1].release}
-    said = statements.predicate("promoted", {name: fields.get(name) for name in statements.FIELDS["promoted"]}, "new", THEN)
+    said = attestations.predicate("promoted", {name: fields.get(name) for name in attestations.FIELDS["promoted"]}, "new", THEN)
     envelope = dsse.envelope(PAYLOAD_TYPE, encode(replace(found.records[1].statement, predicate=said)), key)
     ledger.append(path, [envelope], Trust({**trust.keys, "new": key.public_key}), "prod")
     assert path.read_bytes().startswith(LEDGER)
@@ -115,8 +115,8 @@ def test_statements_are_facts(tmp_path: Path, trust: Trust, registry: Registry) 
     found = attached.read(registry, "prod/hello", Digest.parse(recorded.digest), trust).statements
     assert recorded.statement in [one.statement for one in found]
     about = attached.read(registry, "stage/hello", Digest.parse(recorded.digest), trust).statements
-    assert {fact.type for fact in statements.facts(about)} == set(statements.FIELDS) - {*statements.RECORDS, "slept"}  # which sleep-1.json has
-    assert statements.problems(about) == ()
+    assert {fact.type for fact in attestations.facts(about)} == set(attestations.FIELDS) - {*attestations.RECORDS, "slept"}  # which sleep-1.json has
+    assert attestations.problems(about) == ()
 
 
 def test_a_statement_of_a_newer_release_may_be_a_rejection(registry: Registry) -> None:
@@ -126,7 +126,7 @@ def test_a_statement_of_a_newer_release_may_be_a_rejection(registry: Registry) -
     attached.attach(registry, "stage/hello", subject, said, key)
     found = attached.read(registry, "stage/hello", subject.digest, Trust({"new": key.public_key})).statements
     with pytest.raises(Conflict, match="attestations/rejected/v2: this was written by a newer release"):
-        statements.facts(found)
+        attestations.facts(found)
 
 
 def test_a_trial_with_its_verification_and_consents_opens_the_gate(tmp_path: Path) -> None:
@@ -137,8 +137,8 @@ def test_a_trial_with_its_verification_and_consents_opens_the_gate(tmp_path: Pat
     (trial,) = data_facts.TRIAL_SERIES.read(cluster, trust)
     opened = [dsse.check(dsse.parse(json.loads(text)["dsseEnvelope"]), trust) for text in example["attached"]]
     signed = [attached.Signed(decode(each.payload, each.payload_type), each.signer, "") for each in opened]
-    facts = Facts(statements.facts(signed), trials=(trial,))
-    assert statements.problems(signed) == ()
+    facts = Facts(attestations.facts(signed), trials=(trial,))
+    assert attestations.problems(signed) == ()
 
     digest = trial.predicate["services"][0]["digest"]
     (verification,) = facts.of("verified", digest)

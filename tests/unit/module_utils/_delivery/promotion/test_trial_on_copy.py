@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy, tried
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm, ServiceTrial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import BreakingChange, ServiceTrial
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import data_facts
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -30,8 +30,8 @@ from support import actions
 from support.prod import Prod, running_prod
 
 VERSION = "v1.0.0-rc.1"
-LOSS = Harm("loses:shop-db/orders.note", "the migration drops orders.note, which has 3 values")
-BREAK = Harm("breaks:shop:/", "the running version of shop breaks: / answers 500")
+LOSS = BreakingChange("loses:shop-db/orders.note", "the migration drops orders.note, which has 3 values")
+BREAK = BreakingChange("breaks:shop:/", "the running version of shop breaks: / answers 500")
 GATES = {"verified": {}, "signatures": {"by": ["ci"]}, "tried": {}, "approvals": {"quorum": 2, "from": ["ada", "bob"]}}
 
 

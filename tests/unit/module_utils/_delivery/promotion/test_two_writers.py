@@ -19,8 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import soak_times, statements
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import StatementSpec, attest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, soak_times
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import AttestationSpec, attest
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Request
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
@@ -83,7 +83,7 @@ class Writers:
         time = self._time()
         fields = {**fields, "reason": str(time)} if kind == "rejected" else fields
         with signing.connect(self.fake) as registry:
-            wanted = StatementSpec(kind, f"{self.fake.host}/{repository}@{self.image.digest}", fields)
+            wanted = AttestationSpec(kind, f"{self.fake.host}/{repository}@{self.image.digest}", fields)
             attest([wanted], KEY, lambda _: registry, time)
         return time
 
@@ -114,8 +114,8 @@ class Writers:
         with signing.connect(self.fake) as registry:
             found = attached.read(registry, repository, self.image.digest, Trust({"ada": KEY.public_key})).statements
             notices = soak_times.notices(registry, repository, str(self.image.digest), "prod")
-        assert statements.problems(found) == ()
-        return {*(fact.time for fact in statements.facts(found)), *(notice.at for notice in notices)}
+        assert attestations.problems(found) == ()
+        return {*(fact.time for fact in attestations.facts(found)), *(notice.at for notice in notices)}
 
 
 @contextmanager

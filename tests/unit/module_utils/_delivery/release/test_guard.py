@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import endpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import visiting
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import visiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import guard, release
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from support import shop as shops

@@ -6,11 +6,11 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, requests
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import answering
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import asking, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import status_probe
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import guard, release
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import answer as verifying
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.answer import Question, Survey
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import health_check as verifying
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.health_check import Question, Survey
 from support import shop as shops
 from support.routes import HOST, page, redirect, text
 from support.shop import Program
@@ -90,7 +90,7 @@ def test_a_redirect_out_of_reach_is_a_gap_and_holds_nothing_up(shop):
     judgement = verified(shop, 0)
     assert judgement.verdict == verifying.PASS
     assert [gap for gap in judgement.gaps if "the redirect of" in gap and gap.endswith("/blog")]
-    assert answering.look(shop.client, "hello", asking.Gateway()).of("shop")[0] is Verdict.GOOD
+    assert status_probe.look(shop.client, "hello", asking.Gateway()).of("shop")[0] is Verdict.GOOD
 
 
 @pytest.mark.slow

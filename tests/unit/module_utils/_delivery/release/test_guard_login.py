@@ -9,7 +9,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import guard, release
 from support import shop as shops
 from support.members import NAME, PASSWORD, Members

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.fl
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.flagger.objects import carry
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import route_filters
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, id_of
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import redirecting, replies, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import redirecting, replies, requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import sticky
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT, Share, compose

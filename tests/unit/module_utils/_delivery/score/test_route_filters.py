@@ -10,7 +10,7 @@ import re
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import route_filters
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import editors
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import balancer

@@ -57,6 +57,6 @@ def test_each_migration_gets_its_harms_without_a_value(new_database):
 def test_a_name_is_one_plain_word_and_stands_for_one_subject():
     dice = random.Random(3)
     subjects = {"".join(dice.choices("a_ ,'{}$`\n\x1bü/%", k=dice.randrange(1, 6))) for _ in range(2000)}
-    names = {breaking_changes.harm(breaking_changes.LOSES, subject, "").name for subject in subjects}
+    names = {breaking_changes.breaking_change(breaking_changes.LOSES, subject, "").name for subject in subjects}
     assert len(names) == len(subjects)
     assert [name for name in names if shlex.quote(name) != name or "," in name] == []

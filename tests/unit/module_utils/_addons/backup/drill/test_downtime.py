@@ -15,8 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.dr
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.drill.sandbox_pods import Original
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.locks import Barred
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import visiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import ServiceTrial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import visiting
 from support import site
 
 _LEVELS = {"R": list(Barred), "W": [Barred.WRITES, Barred.ROWS], "r": [Barred.ROWS], ".": []}

@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DEPLOYMENT, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import Harm, ServiceTrial
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.tried import BreakingChange, ServiceTrial
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from support import kube_api
@@ -123,7 +123,7 @@ def test_a_pipeline_gets_no_log_of_a_candidate(environ, is_shown):
 
 
 def test_a_failed_trial_also_tells_its_losses_and_locks():
-    lost = Harm("loses:shop-db/post", "the migration deletes 3 of the 9 rows of post")
+    lost = BreakingChange("loses:shop-db/post", "the migration deletes 3 of the 9 rows of post")
     result = ServiceTrial("shop", "digest", 2.0, "the candidate is slower", (lost,), (), ("it locks post",))
     details = TrialOutcome("plan", [result]).to_json(NOW, {"CI": "true"})["details"]
     assert [line.strip() for line in details[1:]] == [lost.text, "it locks post"]

@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import spec_store
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import shape
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, history
@@ -318,5 +318,5 @@ def test_a_state_keeps_all_bytes_and_follows_its_registry() -> None:
         after = moved(again, "b.test")
         assert after.revisions[0].manifests == new.manifests
         assert after.group("ledger") == state.group("ledger")
-        assert after.group(description_store.GROUP)["index"] == f'{{"image": "b.test/shop@sha256:1", "shape": "{shape(new.manifests, "shop")}"}}'.encode()
+        assert after.group(spec_store.GROUP)["index"] == f'{{"image": "b.test/shop@sha256:1", "shape": "{shape(new.manifests, "shop")}"}}'.encode()
         assert live.with_records_of(State(documents={"ledger/000000": b"", "plans/x": b"old"}), state).documents == {"plans/x": b"old", **records}

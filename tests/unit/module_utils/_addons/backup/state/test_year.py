@@ -18,8 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import pins
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import StatementSpec, attest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.attest import AttestationSpec, attest
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -130,11 +130,11 @@ def test_the_backups_follow_an_image_that_runs_all_year(account: aws.Aws, monkey
 
 def say(fake: Ecr, image: str, kind: str, now: datetime, **fields: Any) -> None:
     with signing.connect(fake) as registry:
-        attest([StatementSpec(kind, f"{fake.host}/{image}", fields)], KEY, lambda _: registry, now)
+        attest([AttestationSpec(kind, f"{fake.host}/{image}", fields)], KEY, lambda _: registry, now)
 
 
 def facts(fake: Ecr, repository: str, digest: Digest) -> set[tuple[str, datetime]]:
     with signing.connect(fake) as registry:
         found = attached.read(registry, repository, digest, Trust({"prod": KEY.public_key})).statements
-    assert statements.problems(found) == ()
-    return {(fact.type, fact.time) for fact in statements.facts(found)}
+    assert attestations.problems(found) == ()
+    return {(fact.type, fact.time) for fact in attestations.facts(found)}
