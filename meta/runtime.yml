@@ -24,6 +24,7 @@ action_groups:
     - existing_vpc
     - external_dns_records
     - gateway_load_balancer_info
+    - gitops_info
     - iam_principal_info
     - iam_role
     - kms_key
@@ -74,7 +75,6 @@ action_groups:
     - secret_mirror
     - secret_store
     - summary
-    - tree_info
     - unused_data
     - vault_secrets
     - metadata:

@@ -16,7 +16,7 @@
       when: door is defined and slipway_services | rejectattr('name', 'defined') | length > 0
 
     - name: Note the way to the environment for ./slipway
-      slipway.platform.door:
+      slipway.platform.inventory_cache:
         home: "{{ slipway.home }}"
         path: "{{ door }}"
         policy: "{{ __promotion.policy }}"

@@ -54,4 +54,4 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __approval.lines }}"
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}

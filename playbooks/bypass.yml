@@ -38,4 +38,4 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __bypass.lines }}"
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}

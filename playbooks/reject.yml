@@ -63,7 +63,7 @@
         - name: Show the result of the lift
           ansible.builtin.debug:
             msg: "{{ __lift.lines | slipway.platform.printable }}"
-          vars: {__slipway_foretells: true}
+          vars: {__slipway_check_mode_message: true}
 
         - name: Stop after the lift
           ansible.builtin.meta: end_play
@@ -86,4 +86,4 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __rejection.lines }}"
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}

@@ -41,19 +41,19 @@
       ansible.builtin.import_tasks: tasks/state/recorded_images.yml
       vars:
         __needed: "{{ __slipway_score.builds | map(attribute='name') | reject('in', slipway.kept.images) }}"
-      when: __slipway_serving.definitions | length == 0
+      when: __slipway_deployed.definitions | length == 0
 
     # Only an environment that builds images has them in a result.
     - name: Find the images that services name by tag
       slipway.platform.image_import:
       register: __render_imported
       check_mode: true
-      when: slipway.tagged | length > 0 and image_result is not defined and __slipway_serving.definitions | length == 0
+      when: slipway.tagged | length > 0 and image_result is not defined and __slipway_deployed.definitions | length == 0
 
     - name: Write the manifests
       ansible.builtin.import_tasks: tasks/release.yml
       vars:
         release_services: "{{ slipway.services }}"
-        release_definitions: "{{ __slipway_serving.definitions }}"
+        release_definitions: "{{ __slipway_deployed.definitions }}"
         release_images: "{{ __recorded.images | default({}) | combine(slipway.kept.images) }}"
         release_imported: "{{ __render_imported.references | default((image_result | default({})).imported) | default({}) | combine(slipway.kept.imported) }}"

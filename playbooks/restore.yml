@@ -44,13 +44,13 @@
         slipway.platform.backup_copy:
           site: "{{ lookup('slipway.platform.site') }}"
           name: "{{ __swap.name }}"
-        slipway.platform.serving_admit:
+        slipway.platform.deployed_admit:
           store: "{{ slipway.store }}"
           scope: "{{ __slipway_scope }}"
           admission: "{{ slipway.admission }}"
       block:
         - name: Check that no image of the earlier version is rejected
-          slipway.platform.serving_admit:
+          slipway.platform.deployed_admit:
             revision: "{{ __swap.revision }}"
           when: __swap.revision | length > 0
 
@@ -65,7 +65,7 @@
           when: __swap.revision | length > 0
           block:
             - name: Ensure that the soaks of the images to be replaced stop
-              slipway.platform.serving_publish:
+              slipway.platform.deployed_publish:
                 step: before
                 store: "{{ slipway.store }}"
                 scope: "{{ __slipway_scope }}"
@@ -90,7 +90,7 @@
           vars: {__slipway_deletes: true}
 
         - name: Tell the registry what runs
-          ansible.builtin.include_tasks: tasks/deploy/publish_serving.yml
+          ansible.builtin.include_tasks: tasks/deploy/publish_deployed.yml
           when: __swap.revision | length > 0
 
     - name: Save the secrets and records

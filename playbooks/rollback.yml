@@ -14,7 +14,7 @@
     # The modules refuse "", but would take a null for an option that is not set.
     __slipway_revision: "{{ '' if revision | default('') is none else revision | default('previous') }}"
   module_defaults:
-    slipway.platform.serving_admit:
+    slipway.platform.deployed_admit:
       store: "{{ slipway.store }}"
       scope: "{{ __slipway_scope }}"
       admission: "{{ slipway.admission }}"
@@ -47,7 +47,7 @@
       when: take_over | default(false) | bool and not ansible_check_mode
       block:
         - name: Look for rejected images
-          slipway.platform.serving_admit:
+          slipway.platform.deployed_admit:
 
         - name: Try the rollback without a change
           slipway.platform.release:
@@ -58,10 +58,10 @@
           ansible.builtin.include_tasks: tasks/state/lease.yml
 
     - name: Check that no image of that release is rejected
-      slipway.platform.serving_admit:
+      slipway.platform.deployed_admit:
 
     - name: Ensure that the soaks of the images to be replaced stop
-      slipway.platform.serving_publish:
+      slipway.platform.deployed_publish:
         step: before
         store: "{{ slipway.store }}"
         scope: "{{ __slipway_scope }}"
@@ -80,7 +80,7 @@
           register: __slipway_rollback
       always:
         - name: Tell the registry what runs
-          ansible.builtin.import_tasks: tasks/deploy/publish_serving.yml
+          ansible.builtin.import_tasks: tasks/deploy/publish_deployed.yml
 
         - name: Wake the rest of the environment
           ansible.builtin.include_tasks: tasks/sleep/waking.yml
@@ -95,7 +95,7 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __slipway_rollback.summary }}"
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}
 
     - name: Save the secrets and records
       ansible.builtin.import_tasks: tasks/finalize/save_state.yml

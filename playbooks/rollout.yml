@@ -51,7 +51,7 @@
           tags: release
       always:
         - name: Tell the registry what runs
-          ansible.builtin.import_tasks: tasks/deploy/publish_serving.yml
+          ansible.builtin.import_tasks: tasks/deploy/publish_deployed.yml
           when: slipway.tree | length == 0 and rollout | default('') != 'pause'
 
     - name: Remove the images of ended releases from those that the cluster admits
@@ -65,7 +65,7 @@
       ansible.builtin.debug:
         msg: "{{ __release.summary }}"
       when: ansible_check_mode and not __release.waits
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}
 
     - name: End the run if the rollout continues later
       ansible.builtin.include_tasks: tasks/deploy/rollout_waits.yml

@@ -40,7 +40,7 @@
       loop: "{{ __slipway_rotation.rotated }}"
       loop_control:
         label: "{{ item.secret }}"
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}
 
     - name: Save the secrets and records
       ansible.builtin.import_tasks: tasks/finalize/save_state.yml

@@ -76,7 +76,7 @@
     - name: Say that no secret has a value
       ansible.builtin.debug:
         msg: "no own secret of that name has a value, so nothing {{ 'would change' if ansible_check_mode else 'was changed' }}"
-      vars: {__slipway_foretells: true}
+      vars: {__slipway_check_mode_message: true}
       when: (slipway_reads or (__unsets and not __found.chosen)) and __found.lines | length == 0
 
     - name: Stop if there is nothing to change
@@ -142,7 +142,7 @@
       ansible.builtin.debug:
         msg: "{{ __titles | zip(__states) | map('join', ' ') | join(', ') }}{{ '' if __unsets else '; ' ~ __then }}"
       vars:
-        __slipway_foretells: true
+        __slipway_check_mode_message: true
         __titles: "{{ [__found.chosen.title] if __found.chosen else __set.secrets | map(attribute='title') }}"
         __states: "{{ __set.secrets | map(attribute='changed') | map('ternary', __new, __same) }}"
         __same: "has {{ 'no' if __unsets else 'this' }} value already{{ ' and would stay so' * ansible_check_mode }}"

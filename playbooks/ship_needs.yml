@@ -13,7 +13,7 @@
       ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
     - name: Take the neighbours of a single service as they run
-      ansible.builtin.import_tasks: tasks/state/serving.yml
+      ansible.builtin.import_tasks: tasks/state/deployed.yml
       when: deploy_service is defined
 
     - name: Read the services
@@ -24,7 +24,7 @@
       slipway.platform.own_secret_info:
         store: "{{ slipway.secret_store }}"
         secrets: "{{ lookup('slipway.platform.promotion', 'ship_secrets') }}"
-        door: "{{ slipway.cli_prefix }}"
+        cli_prefix: "{{ slipway.cli_prefix }}"
       register: __slipway_values
 
     - name: Hand the needs over

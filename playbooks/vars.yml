@@ -25,7 +25,7 @@ __slipway_sleep: "{{ slipway.sleep.options | combine({'home': slipway.home}) }}"
 __promotion: "{{ lookup('slipway.platform.promotion', 'settings') }}"
 # The key that signs: promotion_signer, or -e signer=ada [-e key=FILE]. Its password comes from SLIPWAY_KEY_PASSWORD.
 __signer: "{{ lookup('slipway.platform.promotion', 'signer', owner=__signs | default('')) }}"
-# The option scope of the modules serving_*, which keep promoted services as they are, and rejected images from users.
+# The option scope of the steps deployed_*, which keep promoted services as they are, and rejected images from users.
 __slipway_scope: >-
   {{ lookup('slipway.platform.promotion', 'scope',
             purpose=__scope_purpose | default(''), tag=__release_tag | default('')) }}

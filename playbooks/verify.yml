@@ -29,7 +29,7 @@
 
   tasks:
     - name: Wait for the cluster to run what is committed
-      slipway.platform.tree_info:
+      slipway.platform.gitops_info:
         kubeconfig: "{{ slipway.kubeconfig }}"
         tree: "{{ slipway.tree }}"
         environment: "{{ slipway_environment }}"
@@ -41,7 +41,7 @@
       when: slipway.tree | length > 0
 
     - name: Tell the registry what runs
-      ansible.builtin.import_tasks: tasks/deploy/publish_serving.yml
+      ansible.builtin.import_tasks: tasks/deploy/publish_deployed.yml
 
     - name: Check that the commit has arrived
       ansible.builtin.assert:
@@ -79,7 +79,7 @@
       when: promotion_signer is defined and not ansible_check_mode and not __unfinished and __synced | length == 0
       block:
         - name: Attach the service specs to the images
-          slipway.platform.serving_attach:
+          slipway.platform.deployed_attach:
             store: "{{ slipway.store }}"
             scope: "{{ __slipway_scope }}"
             services: "{{ slipway.services }}"

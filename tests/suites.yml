@@ -55,7 +55,7 @@ unseen:
     - plugins/action/promotion_status.py
     - plugins/action/promotion_waiting.py
     - plugins/action/rollout.py
-    - plugins/action/tree_info.py
+    - plugins/action/gitops_info.py
     - plugins/action/unused_data.py
   plugins/module_utils/_operations/observability/start_page.py: [docs/runbooks]
   plugins/module_utils/_ui/cli/main.py:

@@ -64,7 +64,7 @@
 
     # A cluster that pulls its state runs the release later, so verify.yml does this.
     - name: Tell the registry what runs
-      ansible.builtin.import_tasks: "{{ __tasks }}/deploy/publish_serving.yml"
+      ansible.builtin.import_tasks: "{{ __tasks }}/deploy/publish_deployed.yml"
       when:
         - __tree | default(slipway.tree) | length == 0
         - __signer | length > 0 or promotion_moving_tags is defined or __release_leaving.published | default([]) != []

@@ -29,7 +29,7 @@ options:
     type: dict
     default: {}
   scope:
-    description: The option of that name of C(serving_info).
+    description: The option of that name of C(deployed_info).
     type: dict
     default: {}
   services:

@@ -46,7 +46,7 @@ options:
     description: Credentials of both registries, in the format of docker or podman.
     type: path
   tree:
-    description: The GitOps repository that the cluster pulls, as C(tree_info) takes it. Empty if
+    description: The GitOps repository that the cluster pulls, as C(gitops_info) takes it. Empty if
       playbooks release the services.
     type: dict
     default: {}

@@ -45,7 +45,7 @@ options:
     description: The reason why the environment's cluster can't be asked, if so.
     type: str
     default: ""
-  door:
+  cli_prefix:
     description: >-
       Beginning of a daily command, such as V(./slipway local), for C(report). If it is empty, the report names
       O(playbook).

@@ -60,7 +60,7 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import as_typed, with_options, with_verbs
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Failing, Foretold, Passing, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Failing, Passing, printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import AS_VERB, DOCUMENT, HANDOVER, SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import changes, document, ending, fit, lines
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.cause import cause
@@ -101,8 +101,8 @@ class _Watched:
         self.lock = display._lock  # Ansible does not fork while this is held
         self.thins = self.mutes = self.advises = self.is_clone = False
         self.fits = self.flat = False  # lines are wrapped; they have no heading above them, and so no indent
-        self.door = self.stage = self.playbook = ""
-        self.start: Callable[[str], str] | None = None  # in place of the door, for those who type ansible-playbook
+        self.cli_prefix = self.stage = self.playbook = ""
+        self.start: Callable[[str], str] | None = None  # in place of the prefix, for those who type ansible-playbook
         self.last: list[str] = []  # follows the lines of all other callbacks
         self.warnings: list[str] = []
         self.of_task: list[str] = []  # the core's lines, which may be the cause of a failure
@@ -120,8 +120,8 @@ class _Watched:
     def advice(self, message: str) -> str:
         """Name playbooks and their variables as the person can type them."""
         # A playbook that a clone's message names may be meant for its source.
-        with_commands = message if self.is_clone else with_verbs(message, self.door, self.start)
-        return with_options(with_commands, self.door, self.playbook, names_verb=SHIPS in os.environ)
+        with_commands = message if self.is_clone else with_verbs(message, self.cli_prefix, self.start)
+        return with_options(with_commands, self.cli_prefix, self.playbook, names_verb=SHIPS in os.environ)
 
     def doing(self, text: str) -> None:
         with self.lock, _discarding_closed_output():
@@ -160,7 +160,7 @@ class _Watched:
             return
         elif not self.mutes or args or options:  # the core's lines have no options
             self.warnings += [msg.removeprefix("[WARNING]:").strip()] if msg.startswith("[WARNING]") else []
-            self.foretold |= isinstance(msg, Foretold)
+            self.foretold |= isinstance(msg, CheckModeMessage)
             self.failing += [msg.removeprefix("    ")] if isinstance(msg, Failing) else []
             msg = self.advice(msg) if self.advises or msg.startswith("[WARNING]") else msg
             self.of_task += [] if args or options else [msg.removeprefix("    ")]
@@ -251,7 +251,7 @@ class CallbackModule(Default):
             self._watched.thins = self._short and self.get_option("output") == "short"
             run = started()
             self._watched.playbook = self._playbook
-            self._watched.door = run.door() if self._short else ""
+            self._watched.cli_prefix = run.cli_prefix() if self._short else ""
             self._watched.start = run.ansible if self._short and run.script() else None
             self._watched.is_clone = "/clone.yml:" in play.get_path()
         if not (self._watched and self._short):
@@ -314,7 +314,7 @@ class CallbackModule(Default):
         is_told = _is_preview(result.task) or (module == f"{_OURS}promotion_statement" and values.get("lines"))
         if (line := changes.line(found, check_mode)) and not is_told:
             self._say([f"  {'would have ' if check_mode else ''}{line}".removeprefix(margin)], _COLOURS.COLOR_CHANGED)
-        self._note_foretold(result.task, has_changes=bool(line))
+        self._note_check_mode_message(result.task, has_changes=bool(line))
         if module == _DEBUG:
             heading = result.task.vars.get(lines.HEADING, "")
             self._say(line.removeprefix(margin) for line in lines.of_message(heading, values))
@@ -325,8 +325,8 @@ class CallbackModule(Default):
         elif module == f"{_OURS}rollout":
             self._say(line.removeprefix(margin) for line in lines.of_rollout(values))
 
-    def _note_foretold(self, task: Task, has_changes: bool) -> None:
-        tells = has_changes or _module(task) == _SUMMARY or lines.FORETELLS in task.vars
+    def _note_check_mode_message(self, task: Task, has_changes: bool) -> None:
+        tells = has_changes or _module(task) == _SUMMARY or lines.CHECK_MODE_MESSAGE in task.vars
         if self._watched and task.check_mode and tells:
             self._watched.foretold = True
 
@@ -428,7 +428,7 @@ class CallbackModule(Default):
         ended = ending.Ended(self._playbook, self._heard, made, bool(stats.changed), failed, waits, command.check_mode)
         if command.check_mode and (made or (self._watched and self._watched.foretold)):
             ended = replace(ended, foretold=command.text(check_mode=False))
-        steps = [*self._summary, *ending.following(ended, run.door(), run.command)]
+        steps = [*self._summary, *ending.following(ended, run.cli_prefix(), run.command)]
         said = [*ending.result(ended), *(steps if self._leads else [])]
         return ["", *said] if said else []
 

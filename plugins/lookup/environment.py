@@ -64,6 +64,6 @@ class LookupModule(EnvironmentLookup):
             command_line = CommandLine.read(partial(self.value, variables))
             if "always" in command_line.skipped and "__tasks" in variables:
                 raise AnsibleError(_NEEDS_ALWAYS)
-            return view(self.environment(variables), command_line, os.environ, started().command, started().door())
+            return view(self.environment(variables), command_line, os.environ, started().command, started().cli_prefix())
 
         return [once("view", variables, derived)]

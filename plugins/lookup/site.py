@@ -54,5 +54,5 @@ class LookupModule(EnvironmentLookup):
         if "__failover" in variables:  # restore.yml would work in the lost region
             site["commands"]["restore"] = started().ansible("failover")
         else:
-            site["commands"]["door"] = started().door()
+            site["commands"]["cli_prefix"] = started().cli_prefix()
         return [site]

@@ -100,12 +100,12 @@ options:
     elements: dict
   descriptions:
     description:
-      - The service specs that the caller releases, from C(requested) of the step C(serving_info).
+      - The service specs that the caller releases, from C(requested) of the step C(deployed_info).
         The plan's hash covers them.
       - If it is set, a verification and its soak count only for the service spec that it signs. One that signs none counts for the checkout's.
     type: dict
   way_back:
-    description: For a rollback, C(way_back) of the step C(serving_info). The plan's hash covers it.
+    description: For a rollback, C(way_back) of the step C(deployed_info). The plan's hash covers it.
     type: dict
   has_backups:
     description:

@@ -32,7 +32,7 @@ options:
     description: Kubeconfig of the cluster that the images were released to.
     type: path
   releases:
-    description: The result C(releases) of the step C(serving_attach).
+    description: The result C(releases) of the step C(deployed_attach).
       The record then has the service specs and the other services, for a rollback.
     type: dict
   namespace:

@@ -83,7 +83,7 @@ options:
       store: {description: "The place of waiting plans, as in the step C(promotion_waiting).", type: dict}
       namespace: {description: The namespace of the services., type: str, default: ""}
   releases:
-    description: The result C(releases) of the step C(serving_attach). Each attestation V(verified) then signs
+    description: The result C(releases) of the step C(deployed_attach). Each attestation V(verified) then signs
       the service spec of its image.
     type: dict
     default: {}
@@ -150,7 +150,7 @@ options:
         type: bool
         default: false
       rejections:
-        description: The places of rejections, as in C(scope.rejections) of the step C(serving_admit).
+        description: The places of rejections, as in C(scope.rejections) of the step C(deployed_admit).
         type: dict
         required: true
   nights:

@@ -47,7 +47,7 @@ options:
         type: bool
         default: false
       committed:
-        description: The C(committed) that the step C(tree_info) returns.
+        description: The C(committed) that the step C(gitops_info) returns.
           It says what is intended for services without a record.
         type: dict
         default: {}

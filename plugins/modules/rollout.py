@@ -80,7 +80,7 @@ options:
     default: {}
   rejections:
     description:
-      - The places of rejections, as in C(scope.rejections) of the step C(serving_admit).
+      - The places of rejections, as in C(scope.rejections) of the step C(deployed_admit).
         If a new image is rejected, it is rolled back.
       - In an environment with a policy, no step begins while a registry gives no answer.
     type: dict

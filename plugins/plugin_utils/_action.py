@@ -25,8 +25,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import vari
 from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import Result, failure, to_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Failing, Foretold, Passing, Progress, printable
-from ansible_collections.slipway.platform.plugins.plugin_utils import _habits, _keywords, _numbers, _turns
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Failing, Passing, Progress, printable
+from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords, _normalisation, _numbers, _turns
 
 Work = Callable[[dict[str, Any], bool, Progress], Result]
 
@@ -117,7 +117,7 @@ def _unknown(spec: Mapping[str, Any], path: Sequence[str]) -> str:
 def _show(line: str) -> None:
     """Print a line of progress. All progress of the core passes here, and escapes control characters, because much of it is foreign text."""
     text = f"    {printable(line.expandtabs())}"
-    Display().display(type(line)(text) if isinstance(line, Passing | Foretold | Failing) else text)
+    Display().display(type(line)(text) if isinstance(line, Passing | CheckModeMessage | Failing) else text)
 
 
 def _hide(_line: str) -> None:
@@ -163,8 +163,8 @@ class CoreAction(ActionBase):
         wrong = [*_numbers.misread(self.argument_spec, self._task.args), *_numbers.among(inputs(self._task, variables))]
         if wrong:
             return {"failed": True, "msg": printable("; ".join(wrong), lines=True)}
-        is_shipped = hasattr(self._task, "get_path") and _habits.is_in_collection(self._task.get_path().rpartition(":")[0])
-        arguments = _habits.with_group_defaults(self.argument_spec, self._task.args, self._group_defaults, is_shipped)
+        is_shipped = hasattr(self._task, "get_path") and _normalisation.is_in_collection(self._task.get_path().rpartition(":")[0])
+        arguments = _normalisation.with_group_defaults(self.argument_spec, self._task.args, self._group_defaults, is_shipped)
         self._task.args = untagged(arguments)
         checked = self._validated()
         if checked.error_messages:
@@ -174,11 +174,11 @@ class CoreAction(ActionBase):
         fence.RUN.check(writes=False)
         modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
         search_path = variables.get("ansible_search_path", ())
-        options = _habits.kubeconfig_content(self.argument_spec, self._task.args, checked.validated_parameters)
-        habits = _habits.applied(self.argument_spec, options, search_path, self._loader, is_shipped)
+        options = _normalisation.kubeconfig_content(self.argument_spec, self._task.args, checked.validated_parameters)
+        normalised = _normalisation.applied(self.argument_spec, options, search_path, self._loader, is_shipped)
         progress = _hide if getattr(self._task, "no_log", False) else _show
         waived = self._templar.template(variables[waivers.VARIABLE]) if waivers.VARIABLE in variables else None
-        with _turns.taken(self._task, variables), waivers.applied(waived), habits as params:
+        with _turns.taken(self._task, variables), waivers.applied(waived), normalised as params:
             result = to_json(self.work(params, self._task.check_mode, progress))
         return result | {"diff": []} if self.diff_if_shown and not self._task.diff else result
 

@@ -14,7 +14,7 @@ from typing import Any
 
 import jinja2
 from ansible.errors import AnsibleError
-from ansible_collections.slipway.platform.plugins.plugin_utils import _habits, _shown
+from ansible_collections.slipway.platform.plugins.plugin_utils import _normalisation, _shown
 
 _LOOKUPS = frozenset(("lookup", "query", "q"))
 _READ_ANY_VARIABLE = _LOOKUPS | {"vars", "hostvars"}
@@ -137,7 +137,7 @@ def written_to_files(variables: Mapping[str, Any], arguments: Mapping[str, Any],
     def evaluate(value: Any) -> Any:
         return templar.template(value)
 
-    tracer = Tracer(variables, evaluate, lambda word: any(_habits.is_encrypted(folder / word) for folder in folders))
+    tracer = Tracer(variables, evaluate, lambda word: any(_normalisation.is_encrypted(folder / word) for folder in folders))
     found = {str(each) for each in scalars(arguments.get("charts")) if _shown.ciphertext(each)}
     return sorted(found.union(*(tracer.of_variable(name).encrypted for name in _WRITTEN)))
 

@@ -45,7 +45,7 @@ class EnvironmentLookup(LookupBase):
     def _environment(self, variables: Mapping[str, Any]) -> Environment:
         # A role's own variables may use the environment, which would evaluate them again without end.
         results = Results.among({name: self.value(variables, name) for name in variables if name.endswith("_result") and not name.startswith("_")})
-        score, serving = (self.value(variables, name) or {} for name in ("__slipway_score", "__slipway_serving"))
+        score, serving = (self.value(variables, name) or {} for name in ("__slipway_score", "__slipway_deployed"))
         own = own_kubeconfig() if variables.get("__any_role") else None
         settings = Settings.read(lambda name: self.value(variables, name))
         seen = tuple((variables.get("__slipway_returned") or {}).get("architectures") or ())

@@ -19,7 +19,7 @@ from ansible.plugins.loader import lookup_loader
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import pasted
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
-from ansible_collections.slipway.platform.plugins.plugin_utils import _habits, _keywords
+from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords, _normalisation
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, untagged
 
 _MODULE = "slipway.platform.certificate_expiry_info"
@@ -60,7 +60,7 @@ class VisitingAction(CoreAction):
             host="" if host in constants.LOCALHOST else host,
             target=self._target(),
             is_remote=self._is_remote(),
-            folders=_habits.search_folders(self._variables.get("ansible_search_path", ())),
+            folders=_normalisation.search_folders(self._variables.get("ansible_search_path", ())),
             play_hosts=[*running, *limited],
             limited_hosts=limited,
             inventory_hosts=frozenset(everywhere) - set(constants.LOCALHOST),

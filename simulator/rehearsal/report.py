@@ -13,7 +13,7 @@ from simulator import record
 from simulator.playbook import Ran
 from simulator.record import Call
 from simulator.rehearsal import role
-from simulator.world.parts import Part, summary
+from simulator.world.parts import Component, summary
 
 
 @dataclass(frozen=True)
@@ -26,7 +26,7 @@ class Asked:
 
     calls: Sequence[Call]
     violations: Sequence[str]
-    parts: Sequence[Part]
+    parts: Sequence[Component]
     notes: Sequence[str]
     missing: Sequence[str] = ()
     exemption: str = ""

@@ -24,7 +24,7 @@ from simulator.permissions import Permissions
 from simulator.rehearsal import account, backups, facts, lock, loss, process, report, resolver, role
 from simulator.rehearsal.company import Company
 from simulator.rehearsal.facts import Folders, RehearsalError
-from simulator.world.parts import Part
+from simulator.world.parts import Component
 
 HERE = Path(__file__).parent
 _SECONDS = 30.0
@@ -208,7 +208,7 @@ def _limit(url: str, permissions: Permissions | None) -> None:
 
 def _asked(url: str, calls: int, violations: int, exemption: str) -> report.Asked:
     world = _get(url, "world")
-    parts = [Part(**each) for each in world["parts"]]
+    parts = [Component(**each) for each in world["parts"]]
     made = report.read_calls(_get(url, "calls")[calls:])
     return report.Asked(made, _get(url, "violations")[violations:], parts, world["reports"], _get(url, "missing"), exemption)
 

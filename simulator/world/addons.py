@@ -15,7 +15,7 @@ from simulator.application import Simulator
 from simulator.world.cluster import Cluster, Kind, Object
 from simulator.world.eks import Adopted
 from simulator.world.errors import WorldError
-from simulator.world.parts import NOT_RUN, REAL, STAND_IN, Part
+from simulator.world.parts import NOT_RUN, REAL, STAND_IN, Component
 
 _SECONDS = 10.0
 
@@ -56,7 +56,7 @@ class Addons:
     def __init__(self, simulator: Simulator, adopted: Adopted) -> None:
         self._simulator, self._adopted = simulator, adopted
 
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[Component]:
         """Return a part for each add-on that EKS has now. If the cluster doesn't answer, the part gives that as its reason."""
         with self._simulator.lock:
             held = self._adopted.held
@@ -70,22 +70,22 @@ class Addons:
         return cluster.get(Kind("apps/v1", kind), namespace, name)
 
 
-def part_of(addon: Mapping[str, Any], workload: Callable[[str, str, str], Object | None]) -> Part:
+def part_of(addon: Mapping[str, Any], workload: Callable[[str, str, str], Object | None]) -> Component:
     """Return an add-on's part. ``workload`` reads an object by kind, namespace and name; it returns None if absent, and may raise WorldError."""
     name = f"EKS add-on {addon['addonName']}"
     row = TABLE.get(str(addon["addonName"]), _UNKNOWN)
     if row.workload is None:
-        return Part(name, row.state, row.reason)
+        return Component(name, row.state, row.reason)
     where = f"{row.workload[0]} {row.workload[1]}/{row.workload[2]}"
     try:
         found = workload(*row.workload)
     except WorldError as error:
-        return Part(name, NOT_RUN, f"could not check whether {where} exists: {error}")
+        return Component(name, NOT_RUN, f"could not check whether {where} exists: {error}")
     if found is None:
-        return Part(name, NOT_RUN, row.reason or f"the cluster has no {where}")
+        return Component(name, NOT_RUN, row.reason or f"the cluster has no {where}")
     ready, wanted = _running(found)
     told = f"the cluster's own {where}, {_images(found)}, {ready} of {wanted} ready; EKS was asked for {addon['addonVersion']}"
-    return Part(name, REAL, f"{told}, and its configuration has no effect" if addon.get("configurationValues") else told)
+    return Component(name, REAL, f"{told}, and its configuration has no effect" if addon.get("configurationValues") else told)
 
 
 def _running(found: Object) -> tuple[int, int]:

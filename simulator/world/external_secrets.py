@@ -20,7 +20,7 @@ from simulator.world.eso import access, status, stores, target
 from simulator.world.eso.pods import Pods
 from simulator.world.eso.sync import Scene, Synced, finalize, synchronize
 from simulator.world.events import event
-from simulator.world.parts import STAND_IN, Part
+from simulator.world.parts import STAND_IN, Component
 from simulator.world.threads import looking
 
 _EXTERNAL, *_STORES = (Kind(target.API_VERSION, name) for name in ("ExternalSecret", "SecretStore", "ClusterSecretStore"))
@@ -46,9 +46,9 @@ class ExternalSecrets:
         with looking(self.look, "external-secrets", lambda why: self._report(f"could not reconcile external secrets: {why}")):
             yield
 
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[Component]:
         """Return this stand-in's entry for the registry of parts."""
-        return [Part("External Secrets Operator", STAND_IN, "the simulator reads Secrets Manager in its place, with Pod Identity and its role's policies")]
+        return [Component("External Secrets Operator", STAND_IN, "the simulator reads Secrets Manager in its place, with Pod Identity and its role's policies")]
 
     def look(self) -> list[str]:
         """Reconcile stores and ExternalSecrets once. Raises WorldError if the cluster doesn't answer; the next call tries again."""

@@ -13,7 +13,7 @@ _ORDER = (REAL, STAND_IN, NOT_RUN)
 
 
 @dataclass(frozen=True)
-class Part:
+class Component:
     """``name``: AWS's name for it. ``state``: REAL, STAND_IN or NOT_RUN. ``reason``: how it is implemented here, or why it does not run."""
 
     name: str
@@ -29,21 +29,21 @@ class Parts:
     """The sources of parts. Each is queried every time, because parts change during a run."""
 
     def __init__(self) -> None:
-        self._sources: list[Callable[[], Iterable[Part]]] = []
+        self._sources: list[Callable[[], Iterable[Component]]] = []
         self._lock = threading.Lock()
 
-    def add(self, source: Callable[[], Iterable[Part]]) -> None:
+    def add(self, source: Callable[[], Iterable[Component]]) -> None:
         with self._lock:
             self._sources.append(source)
 
-    def all(self) -> list[Part]:
+    def all(self) -> list[Component]:
         """Return the parts sorted by state, real ones first, and then by name."""
         with self._lock:
             sources = list(self._sources)
         return sorted({part for source in sources for part in source()}, key=lambda part: (_ORDER.index(part.state), part.name))
 
 
-def summary(parts: Iterable[Part]) -> list[str]:
+def summary(parts: Iterable[Component]) -> list[str]:
     """Format the parts as lines for a terminal, grouped by state."""
     found = list(parts)
     width = max((len(part.name) for part in found), default=0)

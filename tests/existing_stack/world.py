@@ -13,8 +13,8 @@ from pathlib import Path
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address, Server
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf, Request
 from support import prometheus_operator
 from support.playbooks import ansible_playbook
 from support.standing import Standing

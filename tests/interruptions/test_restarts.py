@@ -79,7 +79,7 @@ def _pod(world: World, image: str) -> dict[str, object]:
 
 
 @dataclass(frozen=True)
-class Part:
+class Component:
     """A part to restart. ``seconds``: the longest time from the first failed request to the last one; 0 if none may fail."""
 
     restart: Callable[[World], None]
@@ -88,16 +88,16 @@ class Part:
 
 
 PARTS = {
-    "kube-proxy on all nodes": Part(program("kube-proxy")),
-    "CoreDNS": Part(program("coredns"), prepare=renew_dns_and_connections),
-    "agents of the pod network": Part(program("pod-network")),
-    "containerd on the workers": Part(program("containerd", WORKERS)),
-    "API server, etcd, scheduler, controllers": Part(program("kube-apiserver|etcd|kube-scheduler|kube-controller", [CONTROLLER])),
-    "registry during a pull": Part(registry_in_a_pull),
-    "first worker": Part(container(WORKERS[0]), 90),
-    "second worker": Part(container(WORKERS[1]), 90),
-    "node of the control plane": Part(container(CONTROLLER), 90),
-    "all containers": Part(container(*REGISTRIES, *NODES), 90),
+    "kube-proxy on all nodes": Component(program("kube-proxy")),
+    "CoreDNS": Component(program("coredns"), prepare=renew_dns_and_connections),
+    "agents of the pod network": Component(program("pod-network")),
+    "containerd on the workers": Component(program("containerd", WORKERS)),
+    "API server, etcd, scheduler, controllers": Component(program("kube-apiserver|etcd|kube-scheduler|kube-controller", [CONTROLLER])),
+    "registry during a pull": Component(registry_in_a_pull),
+    "first worker": Component(container(WORKERS[0]), 90),
+    "second worker": Component(container(WORKERS[1]), 90),
+    "node of the control plane": Component(container(CONTROLLER), 90),
+    "all containers": Component(container(*REGISTRIES, *NODES), 90),
 }
 
 

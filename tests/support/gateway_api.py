@@ -16,7 +16,7 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._images.go import programs
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority, authority_spec
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import ca, ca_spec
 from support.acme import free_ports
 from support.kube_server import ADMIN, DEFINITIONS, Server
 from support.packages import packaged
@@ -81,7 +81,7 @@ class Gateway:
 def serving_routes(cluster, folder, hosts, services):
     """Yield the gateway of ``support.score``. Each of the ``services`` answers with its name and the request's path."""
     (port,) = free_ports(1)
-    issued = authority.ensure(authority_spec.Request(folder / "tls", (authority_spec.Leaf("gateway", hosts, (), 2),)))
+    issued = ca.ensure(ca_spec.Request(folder / "tls", (ca_spec.Leaf("gateway", hosts, (), 2),)))
     _create_gateway(cluster, port, issued.certificates[0])
     static = {
         "global": {"checkNewVersion": False, "sendAnonymousUsage": False},

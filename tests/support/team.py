@@ -85,7 +85,7 @@ class Team:
     # -- commands
 
     def module(self, name, scope, **options):
-        options |= {"admission": self.admission} if name == "serving_admit" and self.admission else {}
+        options |= {"admission": self.admission} if name == "deployed_admit" and self.admission else {}
         with self.monkeypatch.context() as patch:
             patch.setattr(waivers, "of_task", lambda: waivers.Waivers.read(self.waivers))
             done = actions.run(name, store=self.store, scope=self.scope | scope, **options)
@@ -96,11 +96,11 @@ class Team:
 
     def site(self, purpose="keep", promoted=None, word=None, admits=True, **scope):
         scope |= {"purpose": purpose}
-        found = self.module("serving_info", scope, services=list(self.items.values()))
+        found = self.module("deployed_info", scope, services=list(self.items.values()))
         services = Environment(Settings(slipway_services=list(self.items.values())), Results({}), {}, found).services
         images = found["images"] if found["keeps_all"] else self.images | found["images"] | (promoted or {})
         rendered = score.render(services, images=images, bindings=[], secrets=[])
-        admitted = admits and self.module("serving_admit", scope, services=services, definitions=rendered.definitions)["changed"]
+        admitted = admits and self.module("deployed_admit", scope, services=services, definitions=rendered.definitions)["changed"]
         return self.rollout(word, definitions=rendered.definitions, strategies=rendered.strategies).changed or admitted
 
     def promote(self, service="", back=0):
@@ -116,7 +116,7 @@ class Team:
         return task.rollout(self._options(word=word, by="", patience=patience, strategies=[]) | values, False, lambda _line: None)
 
     def rollback(self, revision="previous"):
-        self.module("serving_admit", {}, revision=revision)
+        self.module("deployed_admit", {}, revision=revision)
         releases.release(self.town.client(), release_request(self._options(revision=revision), False), lambda _line: None)
 
     def _options(self, **more):

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf, Request
 
 
 @contextmanager

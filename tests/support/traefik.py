@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority, authority_spec
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import ca, ca_spec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import traefik
 from support.acme import free_ports
 from support.packages import packaged
@@ -54,7 +54,7 @@ def running(
         static["entryPoints"][name]["address"] = f"127.0.0.1:{port}"
     del static["providers"]["kubernetesGateway"]
     static["providers"]["file"]["filename"] = str(folder / "dynamic.yml")
-    issued = authority.ensure(authority_spec.Request(folder / "tls", (authority_spec.Leaf("gateway", HOSTS, (), 2),)))
+    issued = ca.ensure(ca_spec.Request(folder / "tls", (ca_spec.Leaf("gateway", HOSTS, (), 2),)))
     (pair,) = issued.certificates
     dynamic["tls"]["certificates"] = [{"certFile": str(pair.certificate_file), "keyFile": str(pair.key_file)}]
     services = {name: {"loadBalancer": {"servers": [{"url": url}]}} for name, url in backends.items()}

@@ -19,8 +19,8 @@ import requests
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf, Request
 from support import waiting
 from support.tree import CHECKOUT
 

@@ -58,8 +58,8 @@ PROVISIONED = [
 ]
 BACKUPS = [
     ({}, "backup"),
-    (VOLUME, "backup/image backup/image serving_admit backup"),
-    (VOLUME | {"backup_result": {"image": "restic"}}, "backup/image serving_admit backup"),
+    (VOLUME, "backup/image backup/image deployed_admit backup"),
+    (VOLUME | {"backup_result": {"image": "restic"}}, "backup/image deployed_admit backup"),
     ({"slipway_backups": False}, ""),
     ({"slipway_backups": False, "backup_result": {"scheduled": ["gone"]}}, "backup"),
 ]

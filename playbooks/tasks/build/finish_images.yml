@@ -1,14 +1,14 @@
 ---
 - name: Show the promoted services, which are not built
   ansible.builtin.debug:
-    msg: "{{ __slipway_serving.notes }}"
+    msg: "{{ __slipway_deployed.notes }}"
   when: slipway.kept.all
   tags: image
   vars:
     __slipway_heading: The promoted services, which are not built
 
 - name: Check the bypass for the checkout before anything is provisioned
-  slipway.platform.serving_admit:
+  slipway.platform.deployed_admit:
     store: "{{ slipway.store }}"
     scope: "{{ __slipway_scope }}"
     images: "{{ image_result.images }}"

@@ -9,7 +9,7 @@
       slipway.platform.own_secret_info:
         store: "{{ slipway.secret_store }}"
         secrets: "{{ __secrets }}"
-        door: "{{ slipway.cli_prefix }}"
+        cli_prefix: "{{ slipway.cli_prefix }}"
         playbook: "{{ lookup('slipway.platform.playbook_command', 'secret') }}"
       register: __slipway_values
 

@@ -1,7 +1,7 @@
 ---
 # Without the Lease, this could remove the images that another run has just listed for its release.
 - name: Ensure that the cluster admits only the helpers and the kept releases
-  slipway.platform.serving_admit:
+  slipway.platform.deployed_admit:
     store: "{{ slipway.store }}"
     scope: "{{ __slipway_scope }}"
     admission: "{{ slipway.admission }}"

@@ -4,7 +4,7 @@
   ansible.builtin.debug:
     msg: "{{ __waits.lines + (__waits.summary | default([]) or [__resume]) }}"
   vars:
-    __slipway_foretells: true
+    __slipway_check_mode_message: true
     __resume: "to resume after {{ __waits.next_time }}, {{ __command }}"
     # Only a promotion records itself.
     __command: >-

@@ -86,7 +86,7 @@
   ansible.builtin.debug:
     msg: "would renew {{ __chosen | map(attribute='name') | unique | join(', ') | slipway.platform.printable }}"
   vars:
-    __slipway_foretells: true
+    __slipway_check_mode_message: true
     __chosen: "{{ __certificates_renewal.ours if __certificates_renew == 'all' else __certificates_renewal.due }}"
   when: ansible_check_mode and __chosen | length > 0
 

@@ -5,4 +5,4 @@
   ansible.builtin.meta: end_host
   when: >-
     __left_out | default(false)
-    or not lookup('slipway.platform.acts', lists_certificates=__lists_certificates | default(false))
+    or not lookup('slipway.platform.is_primary_host', lists_certificates=__lists_certificates | default(false))

@@ -6,7 +6,7 @@
 - name: Say that the plan is unknown
   ansible.builtin.debug:
     msg: the inventory and the services' files have no mistakes; it is unknown what a run would change
-  vars: {__slipway_foretells: true}
+  vars: {__slipway_check_mode_message: true}
 
 - name: Note that later plays have nothing to compare with
   ansible.builtin.set_fact:

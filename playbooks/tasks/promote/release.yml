@@ -35,7 +35,7 @@
     __images: "{{ __plan.references.values() | list }}"
   block:
     - name: Attach the service specs to the images
-      slipway.platform.serving_attach:
+      slipway.platform.deployed_attach:
         store: "{{ slipway.store }}"
         scope: "{{ __slipway_scope }}"
         images: "{{ __images }}"

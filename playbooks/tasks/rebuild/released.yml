@@ -2,6 +2,6 @@
 - name: Set the saved release and its results as facts
   ansible.builtin.set_fact:
     "{{ item.key }}": "{{ item.value }}"
-  loop: "{{ __rebuild_saved.results_of_roles | combine({'__slipway_serving': __rebuild_saved.serving}) | dict2items }}"
+  loop: "{{ __rebuild_saved.results_of_roles | combine({'__slipway_deployed': __rebuild_saved.serving}) | dict2items }}"
   loop_control:
     label: "{{ item.key }}"

@@ -8,4 +8,4 @@
   when: not __ledger_optional or (__shares_ledger | default(true) and __promotion.ledger is file)
 
 - name: Choose the spec of each service
-  ansible.builtin.import_tasks: "{{ __tasks }}/state/serving.yml"
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/deployed.yml"

@@ -8,7 +8,7 @@
       when: cluster_provider == 'eks' and __teardown.reached and registry_result is not defined
 
     - name: Ensure that the registry tells that nothing runs
-      slipway.platform.serving_publish:
+      slipway.platform.deployed_publish:
         step: teardown
         store: "{{ slipway.store | combine({'kubeconfig': __teardown_kubeconfig} if cluster_provider == 'eks' else {}) }}"
         scope: "{{ __slipway_scope }}"

@@ -26,22 +26,22 @@ _BARE = re.compile(r"-e (?P<variable>[a-z_]+)=(?P<value><[^>]*>|\.\.\.|[^\s,;)`]
 _WHOLE_COMMAND = re.compile(r"ansible-playbook |slipway\.platform\.\w+ |\.yml(?: -\S+ \S+)* \Z")
 
 
-def command(door: str, start: str, playbook: str, variables: Mapping[str, object]) -> str:
-    """Return the verb after ``door`` that runs a playbook with these variables. Without a door or such a verb, add them to ``start``, its own command.
+def command(cli_prefix: str, start: str, playbook: str, variables: Mapping[str, object]) -> str:
+    """Return the verb after ``cli_prefix`` that runs a playbook with these variables. Without a prefix or such a verb, add them to ``start``, its own command.
 
     None and "" set nothing, and a list is joined by commas. The variables check, diff, verbose and tags are the options of ansible-playbook.
     """
     texts = {name: text for name, value in variables.items() if (text := _text(value)) and not (name in FLAGS and value is False)}
-    if door and (words := spelled(playbook, texts)):
-        return f"{door} {shlex.join(words)}"
+    if cli_prefix and (words := spelled(playbook, texts)):
+        return f"{cli_prefix} {shlex.join(words)}"
     extra = [word for name, text in texts.items() if name not in FLAGS for word in ("-e", _assignment(name, text))]
     return " ".join([start, *map(shlex.quote, [*extra, *flags(texts)])])
 
 
-def with_verbs(message: str, door: str, start: Callable[[str], str] | None = None) -> str:
+def with_verbs(message: str, cli_prefix: str, start: Callable[[str], str] | None = None) -> str:
     """Replace the playbooks that a message has in backticks by their verbs. Modules name playbooks, because they also run in other people's plays.
 
-    ``start``: without a door, it returns the call of ansible-playbook for a playbook.
+    ``start``: without a prefix, it returns the call of ansible-playbook for a playbook.
     """
 
     def verb(found: re.Match[str]) -> str:
@@ -49,12 +49,12 @@ def with_verbs(message: str, door: str, start: Callable[[str], str] | None = Non
         if not spelled(found["playbook"], variables):
             return found[0]
         call = start(found["playbook"]) if start else ""
-        return command(door, call, found["playbook"], variables)
+        return command(cli_prefix, call, found["playbook"], variables)
 
-    return _NAMED.sub(verb, message) if (door or start) and ".yml" in message else message
+    return _NAMED.sub(verb, message) if (cli_prefix or start) and ".yml" in message else message
 
 
-def with_options(message: str, door: str, playbook: str, names_verb: bool = False) -> str:
+def with_options(message: str, cli_prefix: str, playbook: str, names_verb: bool = False) -> str:
     """Replace each ``-e name=value`` that a message advises for the running playbook by the option of its verb.
 
     ``names_verb``: the person has typed another verb, such as ship, which lacks these options.
@@ -65,10 +65,10 @@ def with_options(message: str, door: str, playbook: str, names_verb: bool = Fals
         if not verb or _WHOLE_COMMAND.search(message[: found.start()]):
             return found[0]
         if not words:
-            return f"{door} {verb} {found['value']}"
-        return " ".join([*words, *([f"(an option of {door} {verb})"] if names_verb else [])])
+            return f"{cli_prefix} {verb} {found['value']}"
+        return " ".join([*words, *([f"(an option of {cli_prefix} {verb})"] if names_verb else [])])
 
-    return _BARE.sub(option, message) if door else message
+    return _BARE.sub(option, message) if cli_prefix else message
 
 
 def as_typed(message: str) -> str:
@@ -104,7 +104,7 @@ class Started:
 
     def command(self, playbook: str, /, **variables: object) -> str:
         """Return the command that runs a playbook such as ``verify`` with these variables: the verb of ./slipway, where there is one. Append nothing."""
-        return command(self.door(), self.ansible(playbook), playbook, variables)
+        return command(self.cli_prefix(), self.ansible(playbook), playbook, variables)
 
     def of(self, environment: str) -> Started:
         """Return the start of a run in another environment, whose inventory is in ``inventories/``, or else beside this one."""
@@ -120,7 +120,7 @@ class Started:
             parts += ["-i", inventory if "," in inventory else self._near(Path(inventory))]
         return shlex.join(parts)
 
-    def door(self) -> str:
+    def cli_prefix(self) -> str:
         """Return ``script``, unless the person has typed ansible-playbook."""
         return self.script() if self.by_verb else ""
 

@@ -18,7 +18,7 @@ class Passing(str):
     __slots__ = ()
 
 
-class Foretold(str):
+class CheckModeMessage(str):
     """A line that tells what a run without --check would do. A check without one, and without changes, is idle."""
 
     __slots__ = ()
@@ -30,8 +30,8 @@ class Failing(str):
     __slots__ = ()
 
 
-def foretold_if(check_mode: bool, line: str) -> str:
-    return Foretold(line) if check_mode else line
+def check_mode_message_if(check_mode: bool, line: str) -> str:
+    return CheckModeMessage(line) if check_mode else line
 
 
 # Unicode's Default_Ignorable_Code_Point (DerivedCoreProperties.txt) outside the categories below: invisible letters and marks.

@@ -193,15 +193,15 @@ argument_specs:
         elements: dict
         default: []
       release_store:
-        description: Place of the environment's documents, where the service specs are kept (option C(store) of C(serving_admit)).
+        description: Place of the environment's documents, where the service specs are kept (option C(store) of C(deployed_admit)).
         type: dict
         default: {}
       release_scope:
-        description: If set, the role refuses rejected images and services that were not promoted (option C(scope) of C(serving_admit)).
+        description: If set, the role refuses rejected images and services that were not promoted (option C(scope) of C(deployed_admit)).
         type: dict
         default: {}
       release_admission:
-        description: If set with O(release_scope), the cluster admits only released images (option C(admission) of C(serving_admit)).
+        description: If set with O(release_scope), the cluster admits only released images (option C(admission) of C(deployed_admit)).
         type: dict
         default: {}
         version_added: 0.1.0

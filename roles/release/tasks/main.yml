@@ -6,7 +6,7 @@
   ansible.builtin.import_tasks: prepare.yml
 
 - name: Write the release to the GitOps repository
-  ansible.builtin.include_tasks: tree.yml
+  ansible.builtin.include_tasks: gitops.yml
   when: release_tree | length > 0
 
 - name: Release the services step by step

@@ -1,6 +1,6 @@
 ---
 - name: Check that the images and services may be released
-  slipway.platform.serving_admit:
+  slipway.platform.deployed_admit:
     store: "{{ release_store | default(omit, true) }}"
     scope: "{{ release_scope }}"
     services: "{{ release_services }}"
@@ -23,7 +23,7 @@
 
 # Before the release, so that an interrupted run leaves no claim that an image runs.
 - name: Ensure that the soaks of the images to be replaced stop
-  slipway.platform.serving_publish:
+  slipway.platform.deployed_publish:
     step: before
     store: "{{ release_store | default(omit, true) }}"
     scope: "{{ release_scope }}"

@@ -20,7 +20,7 @@ from datetime import datetime
 from pathlib import Path
 
 from simulator.world.authority import Authority
-from simulator.world.parts import REAL, Part
+from simulator.world.parts import REAL, Component
 from simulator.world.places import Place, Places
 from simulator.world.postgres import addresses, configuration, programs
 from simulator.world.postgres.server import Server, ServerError, kill_left
@@ -186,12 +186,12 @@ class Databases:
         done: Future[None] = instance.worker.submit(lambda: None)
         done.result()
 
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[Component]:
         """Return an entry per instance for the registry of parts."""
         found = []
         for each in self._all():
             told = f"PostgreSQL {each.server.programs.version}, a process of this machine on port {each.server.port}; RDS was asked for {each.facts.version}"
-            found.append(Part(f"RDS instance {each.facts.name[2]}", REAL, "; ".join([told, *(f"{name}: {why}" for name, why in each.left_out.items())])))
+            found.append(Component(f"RDS instance {each.facts.name[2]}", REAL, "; ".join([told, *(f"{name}: {why}" for name, why in each.left_out.items())])))
         return found
 
     def _all(self) -> list[Instance]:

@@ -42,8 +42,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.regi
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Promoted, Request  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.selector import Selector  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Request as Certificates  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Request as Certificates  # noqa: E402
 from support import go, images  # noqa: E402
 from support.registry import FakeRegistry, serve  # noqa: E402
 

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.report import
 from support.tree import CHECKOUT, CORE, parse, relative, tasks_of
 
 WOULD = re.compile(r"\b[Ww]ould\b")
-MARKS = ("Foretold", "foretold_if", "Passing")
+MARKS = ("CheckModeMessage", "check_mode_message_if", "Passing")
 
 
 def own_tasks() -> Iterator[tuple[str, dict[str, Any]]]:
@@ -34,8 +34,8 @@ def test_tasks_have_the_marks_that_their_words_call_for() -> None:
             offenders.append(f"{place}: add the variable {changes.DELETES}")
         message = task.get("ansible.builtin.debug")
         parts = [value for name, value in variables.items() if name != lines.HEADING]
-        if message and WOULD.search(f"{message} {parts}") and lines.FORETELLS not in variables:
-            offenders.append(f"{place}: add the variable {lines.FORETELLS}")
+        if message and WOULD.search(f"{message} {parts}") and lines.CHECK_MODE_MESSAGE not in variables:
+            offenders.append(f"{place}: add the variable {lines.CHECK_MODE_MESSAGE}")
     assert not offenders, "\n".join(offenders)
 
 
@@ -55,4 +55,4 @@ def test_progress_that_says_would_is_marked() -> None:
         for node in ast.walk(parse(path))
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith("progress") and says_would_unmarked(node)
     ]
-    assert not offenders, f"{', '.join(offenders)}: wrap the line in Foretold"
+    assert not offenders, f"{', '.join(offenders)}: wrap the line in CheckModeMessage"

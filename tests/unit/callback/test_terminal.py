@@ -23,7 +23,7 @@ from support.tree import CHECKOUT
 ACTION = """
 from dataclasses import make_dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Failing, Foretold, Passing
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Failing, CheckModeMessage, Passing
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
 
 def work(params, check_mode, progress):
@@ -31,7 +31,7 @@ def work(params, check_mode, progress):
         progress("PASS uptime")
         progress(Failing("FAIL jobs"))
     if params["plans"]:
-        progress(Foretold("a run saves the data") if params["plans"] == "marked" else "a log says that it would retry")
+        progress(CheckModeMessage("a run saves the data") if params["plans"] == "marked" else "a log says that it would retry")
         return make_dataclass("Result", ["changed"])(False)
     for step in range(50):
         progress(Passing(f"step {step}"))
@@ -69,7 +69,7 @@ CHECKED = """
   tasks:
     - {name: Plan, tags: marked, slipway.platform.release: {plans: marked}}
     - {name: Quote a log, tags: quoted, slipway.platform.release: {plans: quoted}}
-    - {name: Tell, tags: told, ansible.builtin.debug: {msg: a run renews it}, vars: {__slipway_foretells: true}}
+    - {name: Tell, tags: told, ansible.builtin.debug: {msg: a run renews it}, vars: {__slipway_check_mode_message: true}}
     - {name: Drop it, tags: drop, ansible.builtin.debug: {}, changed_when: true, vars: {__slipway_deletes: true}}
     - {name: Judge, tags: [never, judged], slipway.platform.release: {plans: judged}}
     - {name: Conclude, tags: [never, judged], ansible.builtin.fail: {msg: see the verdicts above}}

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.html.page import write
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kubeconfig
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options as signing
@@ -51,7 +51,7 @@ def audit(params: dict[str, Any], check_mode: bool, progress: Progress) -> resul
     for line in result.lines(found):
         progress(line)
     if check_mode and params["directory"]:
-        progress(Foretold(f"would write audit.html, audit.json and audit.xml to {params['directory']}"))
+        progress(CheckModeMessage(f"would write audit.html, audit.json and audit.xml to {params['directory']}"))
     return replace(found, files=_write(found, None if check_mode else params["directory"], params["page"], progress))
 
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules ``manifest_tree``, ``flux_sync`` and ``tree_info``."""
+"""The modules ``manifest_tree``, ``flux_sync`` and ``gitops_info``."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ def flux_sync(params: dict[str, Any], check_mode: bool, progress: Progress, star
     return sync.point(Client.open(kubeconfig), puller, read_secrets(files, puller.home, False), check_mode)
 
 
-def tree_info(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started, clock: Clock = Clock()) -> Arrived:  # noqa: B008  # it is frozen
+def gitops_info(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started, clock: Clock = Clock()) -> Arrived:  # noqa: B008  # it is frozen
     """Compare what is committed with what runs, until all services have arrived, one of them can't, or the time is over."""
     params = plain(params, "options")
     puller = Puller.of(params["tree"], params["environment"], "", params["namespace"])

@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.own_version import version_of
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 
 _MADE = {
     "all": "a new project: the service {}, the environments local, dev, stage and prod, and pipelines",
@@ -84,7 +84,7 @@ def _created(folder: Path, params: dict[str, Any], check_mode: bool, progress: P
     if not check_mode:
         write(folder, missing)
     made = _MADE[kind].format(name)
-    progress(Foretold(f"{folder} would get {made}") if check_mode else f"{folder} has {made}")
+    progress(CheckModeMessage(f"{folder} would get {made}") if check_mode else f"{folder} has {made}")
     for line in (*_notes(kind, kept, repository, pin), *(() if check_mode else _next_steps(folder, started, kind))):
         progress(line)
     return Result(str(folder), [file.path for file in missing], kept, [diff(file) for file in missing])
@@ -141,7 +141,7 @@ def _outcome(planned: upgrade.Plan, check_mode: bool) -> Iterator[str]:
         yield f"{path}: stays as it is, since your changes conflict with Slipway's"
     yield from upgrade.notes(planned)
     counted = f"{len(planned.before)} files"
-    done = Foretold(f"{counted} would be upgraded") if check_mode else f"{counted} are upgraded"
+    done = CheckModeMessage(f"{counted} would be upgraded") if check_mode else f"{counted} are upgraded"
     if not planned.conflicts:
         yield done if planned.before else "all generated files and pins are current"
 

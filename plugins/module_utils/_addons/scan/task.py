@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import buil
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError, Unreachable, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Passing, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -168,7 +168,7 @@ def _told(params: Mapping[str, Any], result: Result, check_mode: bool, progress:
         progress(line)
     if check_mode:
         signs = "sign the new results, and " if result.changed else ""
-        progress(Foretold(f"would {signs}write scan.json and scan.sarif"))
+        progress(CheckModeMessage(f"would {signs}write scan.json and scan.sarif"))
     elif params["path"]:
         folder = Path(params["path"])
         files.make_private_folder(folder)

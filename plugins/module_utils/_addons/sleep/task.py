@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.set
 from ansible_collections.slipway.platform.plugins.module_utils._addons.sleep.steps import Sleeper
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record as nights
@@ -57,7 +57,7 @@ def environment_sleep(params: dict[str, Any], check_mode: bool, progress: Progre
         stops = {"stop_services": sleeper.stop_services, "stop_databases": sleeper.stop_databases}
         {**stops, "start_databases": sleeper.start_databases, "start": sleeper.start, "end": sleeper.end}[step]()
     for line in sleeper.done:
-        progress(Foretold(f"would change {printable(line)}") if check_mode else printable(line))
+        progress(CheckModeMessage(f"would change {printable(line)}") if check_mode else printable(line))
     stated = _stated(backend.environment, night, sleeper.clock.now() if step == "start" else None) if step in ("begin", "start") else []
     phase = night.phase if check_mode else nights.read(sleeper.store).phase
     return Result(phase, due, stated, sleeper.done, sleeper.problems, [*sleeper.warnings, *filter(None, params["notes"])])

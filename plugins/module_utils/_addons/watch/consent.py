@@ -23,7 +23,7 @@ _LONGEST_LINE = 4096
 
 
 @dataclass(frozen=True)
-class Part:
+class MigrationInput:
     """A file that a service's migration may depend on, with a digest of what counts in it."""
 
     service: str
@@ -40,7 +40,7 @@ class Consent:
 
     root: Path
     keyboard: int | None
-    _agreed: frozenset[Part] = frozenset()
+    _agreed: frozenset[MigrationInput] = frozenset()
     _question: str = field(default="", init=False)
 
     def assume(self, project: Project) -> None:
@@ -66,7 +66,7 @@ class Consent:
         self._question = ""
         return []
 
-    def _ask(self, project: Project, changed: list[Part]) -> None:
+    def _ask(self, project: Project, changed: list[MigrationInput]) -> None:
         services = {part.service for part in changed}
         paths = sorted({os.path.relpath(part.path, self.root) for part in changed})
         more = f" and {len(paths) - 1} more" if len(paths) > 1 else ""
@@ -99,16 +99,16 @@ class Consent:
         return False
 
 
-def _parts(project: Project, paths: list[Path]) -> frozenset[Part]:
-    parts: set[Part] = set()
+def _parts(project: Project, paths: list[Path]) -> frozenset[MigrationInput]:
+    parts: set[MigrationInput] = set()
     for service in project.services:
         parts |= _parts_of(service, paths) if service.migration else set()
     return frozenset(parts)
 
 
-def _parts_of(service: Service, paths: list[Path]) -> set[Part]:
-    own = {Part(service.name, path, _digest(path)) for path in paths if service.may_migrate(path)}
-    return {Part(service.name, service.score, service.migration), *own}
+def _parts_of(service: Service, paths: list[Path]) -> set[MigrationInput]:
+    own = {MigrationInput(service.name, path, _digest(path)) for path in paths if service.may_migrate(path)}
+    return {MigrationInput(service.name, service.score, service.migration), *own}
 
 
 def _digest(path: Path) -> str:

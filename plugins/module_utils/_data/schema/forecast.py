@@ -62,7 +62,7 @@ def _named(tables: Any) -> Iterator[Element]:
 
 
 @dataclass(frozen=True)
-class Foretold:
+class Prediction:
     """The changes by database. Unless the trail is ``complete``, migrations may be missing in it.
 
     ``only_here``: the tables and columns that only this environment has. Nothing has shown what happens to them.
@@ -75,7 +75,7 @@ class Foretold:
     unmatched: tuple[str, ...] = ()
 
 
-def foretell(trail: Trail, running: str, live: Catalogs) -> Foretold:
+def predict(trail: Trail, running: str, live: Catalogs) -> Prediction:
     """``running``: the image that serves here, or "". ``live``: the catalogs here, as far as they could be read."""
     count = steps.count_for(trail.steps, running)
     # After a restore, or a hotfix from an older branch, the data has fewer steps than the version that serves.
@@ -96,7 +96,7 @@ def foretell(trail: Trail, running: str, live: Catalogs) -> Foretold:
         changes[name] = worst_first([*compare(before, after), *_passing_types(states), *may_drop])
         only_here += [element.title for element in beyond if element not in at_stake]
         unmatched += _unmatched(states, migrations) if name in live and not is_empty else []
-    return Foretold(changes, complete, tuple(only_here), tuple(dict.fromkeys(unmatched)))
+    return Prediction(changes, complete, tuple(only_here), tuple(dict.fromkeys(unmatched)))
 
 
 def _passing_types(states: Sequence[Catalog]) -> Iterator[Change]:

@@ -66,7 +66,7 @@ def mistakes(settings: SettingsLike) -> Iterator[Problem]:
 
 
 def view(environment: EnvironmentLike) -> dict[str, Any]:
-    """Return ``slipway.admission``, the option ``admission`` of ``serving_admit``."""
+    """Return ``slipway.admission``, the option ``admission`` of ``deployed_admit``."""
     value = environment.settings.own["slipway_admission"]
     own = [] if any(mistakes(environment.settings)) else value.get("images") or []
     helpers = [_at(environment.results.of(role), path) for role, path in HELPERS.items()]
@@ -86,7 +86,7 @@ def _at(value: Any, path: tuple[str, ...]) -> str:
 _VARIABLES: Variables = {
     "slipway_admission": (
         "The services' namespace admits only released images and these C(images), unless C(enabled) is false.",
-        {"like": "serving_admit.admission"},
+        {"like": "deployed_admit.admission"},
     ),
 }
 FEATURE = Feature(

@@ -194,7 +194,7 @@ class Marks:
 
 
 def publish(params: Mapping[str, Any], started: Started, now: datetime) -> Published:
-    """Run ``serving_publish``. Only the step before an ordinary release raises an error; all others warn."""
+    """Run ``deployed_publish``. Only the step before an ordinary release raises an error; all others warn."""
     scope, step = params["scope"], params["step"]
     urgent = step == "teardown" or bool(params["revision"] or scope["promotion"].get("rollback"))
     done = Published()

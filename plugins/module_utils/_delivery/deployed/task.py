@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the modules ``serving_*``."""
+"""Run the steps ``deployed_*``."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.deploye
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed.release_state import ReleaseState
 
 
-def serving_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Chosen:
+def deployed_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Chosen:
     scope = params["scope"]
     if scope["purpose"] == "checkout" and scope.get("only"):
         raise InvalidInput("a bypass releases the whole checkout: leave out the service")
@@ -36,13 +36,13 @@ def serving_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
     return chosen
 
 
-def serving_attach(params: dict[str, Any], check_mode: bool, progress: Progress) -> Attached:
+def deployed_attach(params: dict[str, Any], check_mode: bool, progress: Progress) -> Attached:
     scope = params["scope"]
     names = [each.name for each in checkout.listed(params["services"], Path(scope["project_dir"]))]
     return attach(ReleaseState.read(params["store"], scope), names, params["images"], check_mode)
 
 
-def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Admitted:
+def deployed_admit(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Admitted:
     params = plain(params, "options")
     state, now = ReleaseState.read(params["store"], params["scope"]), utc_now()
     listing = Listing(state, params.get("admission"), now, check_mode, progress)
@@ -56,5 +56,5 @@ def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, 
     return admission.release(flatten(params["definitions"]), checkout.listed(params["services"], Path(params["scope"]["project_dir"])), params["imported"])
 
 
-def serving_publish(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Published:
+def deployed_publish(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Published:
     return Published() if check_mode else publish(plain(params, "options"), started, utc_now())

@@ -51,7 +51,7 @@ def gate(part: Approvals, candidate: Candidate, facts: Facts, now: datetime) -> 
     given: set[str] = set()
     ignored: list[tuple[str, str]] = []
     for fact in facts.of("approved", candidate.digest):
-        if why := flaw(part, candidate, fact, now):
+        if why := why_invalid(part, candidate, fact, now):
             ignored.append((fact.by, why))
         else:
             given.add(fact.by)
@@ -64,7 +64,7 @@ def gate(part: Approvals, candidate: Candidate, facts: Facts, now: datetime) -> 
     return deny(GATE, "quorum", f"{count} of this plan; {names(open_to)} can approve it{not_counted}")
 
 
-def flaw(part: Approvals, candidate: Candidate, fact: Fact, now: datetime) -> str:
+def why_invalid(part: Approvals, candidate: Candidate, fact: Fact, now: datetime) -> str:
     """Return the reason why an approval does not count, as the words after its signer's name; empty if it does."""
     if fact.by not in part.people:
         return "is not an approver"

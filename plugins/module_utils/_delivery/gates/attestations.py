@@ -92,7 +92,7 @@ class Attestations:
 class _Judged:
     """Code and reason of every problem with a requirement. ``remark`` is shown if there is none; ``fixes``: see ``Verdict``. ``sample``: no real scan."""
 
-    flaws: list[tuple[str, str]]
+    denials: list[tuple[str, str]]
     remark: str = ""
     fixes: list[dict[str, str]] = field(default_factory=list)
     sample: bool = False
@@ -100,7 +100,7 @@ class _Judged:
 
     @property
     def is_absent(self) -> bool:
-        return any(code in _ABSENT for code, _ in self.flaws)
+        return any(code in _ABSENT for code, _ in self.denials)
 
 
 def gate(part: Attestations, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
@@ -110,11 +110,11 @@ def gate(part: Attestations, candidate: Candidate, facts: Facts, now: datetime) 
     if why := facts.why_unknown(FACTS, candidate.digest):
         return unknown(GATE, f"the attestations of {short(candidate.digest)}", why)
     judged = [_judge(required, candidate, facts, now) for required in asked]
-    flaws = list(dict.fromkeys(flaw for one in judged for flaw in one.flaws))
+    denials = list(dict.fromkeys(denial for one in judged for denial in one.denials))
     has = ", ".join(_had(required, one) for required, one in zip(asked, judged, strict=True))
     code = "sample" if any(one.sample for one in judged) else "ok"
     coverage = sum((one.coverage for one in judged), Coverage())
-    verdict = deny(GATE, flaws[0][0], "; ".join(text for _, text in flaws)) if flaws else allow_within(coverage, GATE, f"has {has}", code)
+    verdict = deny(GATE, denials[0][0], "; ".join(text for _, text in denials)) if denials else allow_within(coverage, GATE, f"has {has}", code)
     absent = [required for required, one in zip(asked, judged, strict=True) if one.is_absent]
     verdict = _with_remedy(verdict, absent, candidate, facts)
     return replace(verdict, fixes=tuple(fix for one in judged for fix in one.fixes))
@@ -190,10 +190,10 @@ def _scans(required: Required, rule: excuses.Rule, fresh: Sequence[Fact], candid
         results = [(title, scan) for title, scan in results if scan != findings.UNREADABLE]
     else:
         comparison, every = scans.Comparison(rule, required.by, candidate, facts, now), [one for _, scan in results for one in scan.findings]
-        flaws, remark = comparison.judge(every)
-        judged = _Judged([(code, f"{_title(required)} {text}") for code, text in flaws], remark, comparison.fixes(every))
+        denials, remark = comparison.judge(every)
+        judged = _Judged([(code, f"{_title(required)} {text}") for code, text in denials], remark, comparison.fixes(every))
     unknowns = [("unknown", f"{title} is UNKNOWN: {scan.unknown}") for title, scan in results if scan.unknown]
-    return replace(judged, flaws=[*judged.flaws, *unknowns], coverage=coverage)
+    return replace(judged, denials=[*judged.denials, *unknowns], coverage=coverage)
 
 
 def _newest(required: Required, facts: Facts, digest: str, now: datetime) -> list[Fact]:

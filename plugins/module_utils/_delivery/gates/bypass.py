@@ -55,7 +55,7 @@ def read(part: Bypass, candidate: Candidate, facts: Facts, now: datetime) -> Ope
     gates: dict[str, Fact] = {}
     ignored: list[str] = []
     for fact in facts.of("bypassed", candidate.digest, {candidate.environment}):
-        if flaw := _flaw(part, fact, now):
+        if flaw := _why_invalid(part, fact, now):
             ignored.append(f"{fact.by}: {flaw}")
             continue
         listed = fact.predicate.get("gates")
@@ -84,7 +84,7 @@ def _told(fact: Fact) -> str:
     return f"{fact.by} until {moment(expires) if expires else 'ever'}: {fact.predicate.get('reason')}"
 
 
-def _flaw(part: Bypass, fact: Fact, now: datetime) -> str:
+def _why_invalid(part: Bypass, fact: Fact, now: datetime) -> str:
     """Return the reason why a bypass does not count; empty if it does."""
     if fact.by not in part.people:
         return "may not bypass gates"

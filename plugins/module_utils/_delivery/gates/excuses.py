@@ -67,7 +67,7 @@ class Excuses:
         self._claims = vex.Claims(claims, candidate, now)
 
     def cover(self, finding: Finding) -> bool:
-        return all(map(self._cover, finding.flaws))
+        return all(map(self._cover, finding.vulnerabilities))
 
     def _cover(self, finding: Finding) -> bool:
         if any(not self._misfit(each, finding) for each in self._naming(finding)):
@@ -80,9 +80,9 @@ class Excuses:
 
     def why_not(self, finding: Finding) -> list[str]:
         """Return the reasons why those that name a finding do not cover it."""
-        left = [each for each in finding.flaws if not self._cover(each)]
+        left = [each for each in finding.vulnerabilities if not self._cover(each)]
         reasons = dict.fromkeys(reason for each in left for reason in self._why_not(each))
-        if len(left) == len(finding.flaws):
+        if len(left) == len(finding.vulnerabilities):
             return list(reasons)
         return [f"its advisory also lists {', '.join(each.id for each in left)}, which nothing excuses", *reasons]
 

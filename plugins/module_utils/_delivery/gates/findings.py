@@ -65,7 +65,7 @@ class Finding:
         return _identifiers(self.id, *self.aliases)
 
     @property
-    def flaws(self) -> tuple[Finding, ...]:
+    def vulnerabilities(self) -> tuple[Finding, ...]:
         """An advisory of a distribution, such as Amazon's or Oracle's, may list several CVEs. Each is a flaw."""
         cves = sorted(name for name in self.identifiers if name.startswith("CVE-"))
         if len(cves) < 2 or not self.url or self.url.kind not in purl.SYSTEMS:
@@ -249,13 +249,13 @@ def _is_of_headers(match: Mapping[str, Any]) -> bool:
 
 
 def _match(match: Mapping[str, Any], kind: type[Finding]) -> Finding:
-    flaw, package = match["vulnerability"], match.get("artifact", {})
-    fixed = next(iter(flaw["fix"].get("versions") or ()), "") if "fix" in flaw else _MAY_BE_FIXED
+    vulnerability, package = match["vulnerability"], match.get("artifact", {})
+    fixed = next(iter(vulnerability["fix"].get("versions") or ()), "") if "fix" in vulnerability else _MAY_BE_FIXED
     name, version, url = (_text(package.get(key)) for key in ("name", "version", "purl"))
     related, main = match.get("relatedVulnerabilities") or (), _at(package, "metadata", "mainModule")
     aliases = tuple(str(other["id"]) for other in related)
-    exploited = any(each.get("knownExploited") for each in (flaw, *related))
-    about = (str(flaw["id"]), _text(flaw.get("severity")), name, str(fixed), version, url)
+    exploited = any(each.get("knownExploited") for each in (vulnerability, *related))
+    about = (str(vulnerability["id"]), _text(vulnerability.get("severity")), name, str(fixed), version, url)
     return kind(*about, aliases, exploited, within=(f"pkg:golang/{main}",) if main else ())
 
 
@@ -308,10 +308,10 @@ def _ended(distribution: str) -> str:
 
 def _in_toto(entry: Mapping[str, Any]) -> Finding:
     """This format names neither package nor fix. A score is a word or a number of CVSS."""
-    flaw = entry.get("vulnerability", entry)
-    scores = [str(one["score"]) for one in _list(flaw.get("severity") or ())]
+    vulnerability = entry.get("vulnerability", entry)
+    scores = [str(one["score"]) for one in _list(vulnerability.get("severity") or ())]
     words = [SEVERITIES[bisect(_CVSS, float(score))] if re.fullmatch(r"[0-9]+(\.[0-9]+)?", score) else score for score in scores]
-    return Finding(str(flaw["id"]), max(words, key=rank, default=""), "unknown", _MAY_BE_FIXED)
+    return Finding(str(vulnerability["id"]), max(words, key=rank, default=""), "unknown", _MAY_BE_FIXED)
 
 
 def _at(value: Any, *path: str) -> Any:

@@ -186,7 +186,7 @@ def _with_consent(part: Tried, candidate: Candidate, facts: Facts, found: Servic
         return unknown(GATE, f"the approvals of {short(candidate.digest)}", why)
     needed = tuple(harm.name for harm in found.harms)
     signed = facts.of("approved", candidate.digest)
-    valid = [fact for fact in signed if not approvals.flaw(part.approvers, candidate, fact, now)]
+    valid = [fact for fact in signed if not approvals.why_invalid(part.approvers, candidate, fact, now)]
     given = {fact.by for fact in valid if accepts(fact.predicate, needed)}
     if len(given) >= part.approvers.quorum:
         verdict = allow_within(Coverage.of(without=found.not_examined), GATE, f"{said}; accepted by {names(given)}")

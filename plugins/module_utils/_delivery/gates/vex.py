@@ -96,8 +96,8 @@ class Claims:
     def _by_last_word(self) -> _Index:
         """The index for findings without a package URL."""
         index: _Index = defaultdict(dict)
-        for (flaw, program, (name, version)), claims in self._index.items():
-            index[flaw, program, (_last_word(name), version)].update(claims)
+        for (vulnerability, program, (name, version)), claims in self._index.items():
+            index[vulnerability, program, (_last_word(name), version)].update(claims)
         return index
 
     def newest(self, finding: Finding) -> Claim | None:
@@ -232,9 +232,11 @@ def _claims(statement: Mapping[str, Any], document: Mapping[str, Any], subject: 
     return claims
 
 
-def _names(flaw: Any) -> frozenset[str]:
+def _names(vulnerability: Any) -> frozenset[str]:
     """A flaw may also be named by the address of its advisory."""
-    spellings = [flaw] if isinstance(flaw, str) else [flaw["name"], flaw.get("@id") or "", *(flaw.get("aliases") or ())]
+    spellings = (
+        [vulnerability] if isinstance(vulnerability, str) else [vulnerability["name"], vulnerability.get("@id") or "", *(vulnerability.get("aliases") or ())]
+    )
     return frozenset(identifier(name.rstrip("/").rpartition("/")[2].rpartition("=")[2]) for name in spellings if name)
 
 

@@ -132,7 +132,7 @@ class Judge:
             candidate = Candidate("", "", digest, plan.environment, plan.upstream, "", plan.requester, plan.hash)
             facts = Facts(tuple(attestations.facts(found.statements))).of("approved", digest)
             consenting = [fact for fact in facts if tried.accepts(fact.predicate, harms[digest])]
-            given &= {fact.by for fact in consenting if not approvals.flaw(part, candidate, fact, now)}
+            given &= {fact.by for fact in consenting if not approvals.why_invalid(part, candidate, fact, now)}
         return Quorum(part.quorum, sorted(given), sorted(people - given))
 
     def _elsewhere(self, one: AttestationSpec) -> Iterator[str]:
@@ -197,7 +197,7 @@ def _approval(rules: Policy, candidate: Candidate, fact: Fact, now: datetime) ->
     part = rules.part(approvals.Approvals)
     if part is None:
         raise InvalidInput("the policy has no gate `approvals`, so the promotion needs no approval")
-    if flaw := approvals.flaw(part, candidate, fact, now):
+    if flaw := approvals.why_invalid(part, candidate, fact, now):
         others = part.approvers_for(candidate.requester)
         raise InvalidInput(f"{fact.by} {flaw}; by approvals.from of the policy, {names(others)} can approve it")
 

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import access
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.catalog import Catalog, shown
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema.changes import LOSES, Finding
-from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Forecast, Foretold, Trail, foretell
+from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Forecast, Prediction, Trail, predict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import attestations, sent, summary
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan
@@ -61,9 +61,9 @@ class Forecaster:
             return Forecast(service, unexamined=(f"its migration, of which {upstream} has signed no record",))
         running = self.running.get(service, "")
         live = self._live(job, trail, bool(running))
-        foretold = foretell(trail, running, live.catalogs)
-        findings = tuple(_findings(service, foretold, live))
-        return Forecast(service, findings, (*live.problems, *_gaps(foretold, findings, self.plan)))
+        prediction = predict(trail, running, live.catalogs)
+        findings = tuple(_findings(service, prediction, live))
+        return Forecast(service, findings, (*live.problems, *_gaps(prediction, findings, self.plan)))
 
     def _trail(self, change: Change) -> Trail | None:
         """Return the trail in the newest verification that has one."""
@@ -101,8 +101,8 @@ class _Live:
     problems: list[str] = field(default_factory=list)
 
 
-def _findings(service: str, foretold: Foretold, live: _Live) -> Iterator[Finding]:
-    for name, changes in foretold.changes.items():
+def _findings(service: str, prediction: Prediction, live: _Live) -> Iterator[Finding]:
+    for name, changes in prediction.changes.items():
         altered, counts = {}, {}
         if name in live.catalogs:
             with suppress(SlipwayError):  # the plan says that these values were not examined
@@ -116,13 +116,13 @@ def _findings(service: str, foretold: Foretold, live: _Live) -> Iterator[Finding
                 yield Finding(service, name, change, counts.get(change.name) if change.risk is LOSES else None)
 
 
-def _gaps(foretold: Foretold, findings: Sequence[Finding], plan: Plan) -> Iterator[str]:
+def _gaps(prediction: Prediction, findings: Sequence[Finding], plan: Plan) -> Iterator[str]:
     if doubtful := [finding.change.name for finding in findings if finding.change.is_in_doubt]:
         yield f"whether the values of {summary.some(doubtful)} fit the new type"
-    if foretold.unmatched:
-        yield f"the changes to {summary.some(foretold.unmatched)}, which {plan.environment} lacks"
-    if not foretold.complete:
-        tables = f"; they may drop the tables {summary.some(foretold.only_here)}" if foretold.only_here else ""
+    if prediction.unmatched:
+        yield f"the changes to {summary.some(prediction.unmatched)}, which {plan.environment} lacks"
+    if not prediction.complete:
+        tables = f"; they may drop the tables {summary.some(prediction.only_here)}" if prediction.only_here else ""
         yield f"migrations since the running version that {plan.upstream} has not recorded{tables}"
-    elif foretold.only_here:
-        yield f"{summary.some(foretold.only_here)}, which {plan.upstream} lacks"
+    elif prediction.only_here:
+        yield f"{summary.some(prediction.only_here)}, which {plan.upstream} lacks"

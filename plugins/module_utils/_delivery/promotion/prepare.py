@@ -176,7 +176,7 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     today = _plan(request, policy, here, connect)
     if not today.is_built:
         return _unbuilt(request, today, now)
-    foretold = _foretold(request, today, policy, here, trust, connect)
+    foretold = _forecasts(request, today, policy, here, trust, connect)
     today = replace(today, losses=losses(foretold))
     held = request.saved or request.begun
     differs = _differences(request, held.plan, today, here) if held else ()
@@ -200,7 +200,7 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     return replace(made, changed_since=since, stands=stands, replaces=replaces)
 
 
-def _foretold(
+def _forecasts(
     request: Request,
     plan: Plan,
     policy: Policy,

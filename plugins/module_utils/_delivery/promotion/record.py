@@ -32,7 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.s
 class Request:
     """``trust``: the signers that the ledger accepts. ``containers``: by service, the digest of each container in the pod template.
 
-    ``releases``: all services after the promotion, as ``serving_attach`` returns them; None if they are unknown.
+    ``releases``: all services after the promotion, as ``deployed_attach`` returns them; None if they are unknown.
     """
 
     saved: Saved

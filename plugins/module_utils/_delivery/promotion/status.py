@@ -126,7 +126,7 @@ class Result:
 class Told:
     """Facts about an environment from earlier tasks. ``rollouts``: the ``services`` of the module ``rollout``. ``problem``: what they could not read.
 
-    ``committed``: from the module ``tree_info``. ``gateway``: the way to the addresses of its services.
+    ``committed``: from the module ``gitops_info``. ``gateway``: the way to the addresses of its services.
     """
 
     pulls: bool = False

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, foretold_if
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, check_mode_message_if
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Registries, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
@@ -72,7 +72,7 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         commits = report.commits(saved.plan, connect) if params["show"] else {}
     if request.resume and (request.kept is None or request.kept.stopped):
         end = "nothing would be resumed" if check_mode else "there is nothing to resume"
-        progress(foretold_if(check_mode, f"this promotion does not wait any more, so {end}"))
+        progress(check_mode_message_if(check_mode, f"this promotion does not wait any more, so {end}"))
         return replace(prepared, stands=True)
     prepared = _explained(prepared, saved)
     if params["show"]:
@@ -87,7 +87,7 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         # Ansible shows the differences of a dry run itself.
         manifests = [] if report.is_dry_run(request.manifests) else report.difference(saved.plan)
         for line in (*manifests, *prepared.lines) if params["details"] else (*prepared.brief, *last):
-            progress(foretold_if(check_mode, line))
+            progress(check_mode_message_if(check_mode, line))
     return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
 
 
@@ -162,7 +162,7 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
     own_name = waiting.name_of(plan.read(Path(params["done"])).plan) if params["done"] else ""
     for name in (name for name in removed if name != own_name):
         verb = "would" if check_mode else "does"
-        progress(foretold_if(check_mode, f"the promotion of {name} {verb} not wait any more"))
+        progress(check_mode_message_if(check_mode, f"the promotion of {name} {verb} not wait any more"))
     files = _plan_files(params, entries, bool(kept))
     return waiting.Result(waiting.listed([one.saved for one in entries if not one.stopped]), files, removed, changed or bool(removed), unknown)
 
@@ -180,7 +180,7 @@ def _check_withdrawal(
         waiting.check_spelling(plans, params["withdraw"], options.scheme(params))
         what = f"{params['service']} {params['withdraw']}".strip()
         absent = f"no promotion of {what} waits in the environment"
-        progress(foretold_if(check_mode, f"{absent}, so nothing would change" if check_mode else absent))
+        progress(check_mode_message_if(check_mode, f"{absent}, so nothing would change" if check_mode else absent))
 
 
 def _plan_files(params: dict[str, Any], entries: list[waiting.Entry], has_store: bool) -> list[str]:

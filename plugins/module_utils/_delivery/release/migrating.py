@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, foretold_if
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, check_mode_message_if
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -36,9 +36,9 @@ def prepare(client: Client, request: plan.Request, command: str, progress: Progr
         service = service_of(job)
         if known.forces(job):
             verb = "would run" if request.check else "runs"
-            progress(foretold_if(request.check, f"The migration of {service} {verb} again, as asked"))
+            progress(check_mode_message_if(request.check, f"The migration of {service} {verb} again, as asked"))
         elif known.leaves_out(job):
             for line in left_out(service, command, request.check):
-                progress(foretold_if(request.check, line))
+                progress(check_mode_message_if(request.check, line))
     if request.again and not request.check:
         migrations.clear_the_way(client, request.namespace, known)

@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound, NotReady, SlipwayError, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, foretold_if
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, check_mode_message_if
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -92,7 +92,7 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
         provided.refuse_lacking(client, wanted.namespace, back, history.current(revisions), progress)
         wanted = replace(wanted, manifests=back.manifests)
         for line in served.moves(history.standing(revisions, history.pending(revisions)), back.manifests, wanted.check):
-            progress(foretold_if(wanted.check, line))
+            progress(check_mode_message_if(wanted.check, line))
     made = not wanted.check and engine.ensure_namespace(client, wanted)
     delivered = deliver(client, request, progress)
     migrating.prepare(client, wanted, request.forcing, progress)

@@ -105,14 +105,14 @@ def _rollout(request: releases.Request, params: Mapping[str, Any], progress: Pro
     shared = [Shared(*place, number) for number in sorted(numbers, reverse=True)]
     ways = [Rollout(world, request.apply, each) for each in shared]
     if check:
-        return replace(_foretold(world, ways, shared, params["word"]), left=left)
+        return replace(_check_mode_result(world, ways, shared, params["word"]), left=left)
     first = Outcome([released], warnings=released.warnings, answers=released.answers) if released else Outcome([])
     outcomes = _go_on(client, ways, shared, params)
     done = _result(client, [first, *outcomes], max(each.serving for each in shared), decided=bool(params["word"]))
     return replace(done, left=left)
 
 
-def _foretold(world: World, ways: Sequence[Rollout], shared: Sequence[Shared], word: str | None) -> Result:
+def _check_mode_result(world: World, ways: Sequence[Rollout], shared: Sequence[Shared], word: str | None) -> Result:
     """Return where the rollouts stand, and what a run would do."""
     ends = [forecast(each, word or "", world.refusals) for each in shared]
     summary = [line for each in ends for line in each.lines]

@@ -18,7 +18,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import data_key
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import aws_access, database_uri, flag_file
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, Part, PodField, SecretKey, digest, short_name
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import (
+    Context,
+    Manifest,
+    PodField,
+    SecretKey,
+    Segment,
+    digest,
+    short_name,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import Template, literal
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import BINDING_ROOT, BINDING_VARIABLE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN, Container
@@ -110,11 +118,11 @@ def secret_versions(context: Context) -> dict[str, str]:
     return {binding.secret: binding.version for binding in (*(binding for _, binding in context.bound), *provided, *guarding)}
 
 
-def _secrets(parts: Sequence[Part]) -> list[SecretKey]:
+def _secrets(parts: Sequence[Segment]) -> list[SecretKey]:
     return [part for part in parts if isinstance(part, SecretKey)]
 
 
-def _later(parts: Sequence[Part]) -> list[SecretKey | PodField]:
+def _later(parts: Sequence[Segment]) -> list[SecretKey | PodField]:
     """Return the parts that the kubelet fills in."""
     return [part for part in parts if not isinstance(part, str)]
 
@@ -169,7 +177,7 @@ def _bindings(context: Context) -> list[str]:
     return [*(resource.name for resource, _ in context.bound), *sorted(context.provided), *(item.name for item in context.workload.of_type("flags"))]
 
 
-def _direct_variables(values: dict[str, list[Part]]) -> list[Manifest]:
+def _direct_variables(values: dict[str, list[Segment]]) -> list[Manifest]:
     """Create the variables that can't be in a ConfigMap. A variable that is a secret refers to it; one that contains secrets is assembled by the kubelet."""
     helpers: dict[SecretKey | PodField, str] = {}
     variables: list[Manifest] = []

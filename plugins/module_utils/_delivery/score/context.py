@@ -51,7 +51,7 @@ class PodField:
     path: str
 
 
-Part = str | SecretKey | PodField
+Segment = str | SecretKey | PodField
 
 
 @dataclass(frozen=True)
@@ -144,9 +144,9 @@ class Context:
 
     # -- values of placeholders ---------------------------------------------------------------------------------------
 
-    def parts(self, template: Template) -> list[Part]:
+    def parts(self, template: Template) -> list[Segment]:
         """Replace the references in a value. Texts are joined; secrets become references to their entries."""
-        joined: list[Part] = []
+        joined: list[Segment] = []
         for part in template.resolve(str, self._value):
             if isinstance(part, str) and joined and isinstance(joined[-1], str):
                 joined[-1] += part
@@ -158,7 +158,7 @@ class Context:
         """Return a parameter as text. Validation has ensured that it contains no secret."""
         return "".join(str(part) for part in self.parts(parse(str(value))))
 
-    def _value(self, reference: Reference) -> Part:
+    def _value(self, reference: Reference) -> Segment:
         if reference.path[0] == "pod":
             return PodField(".".join(reference.path[1:]))
         if reference.path[0] == "metadata":
@@ -192,7 +192,7 @@ class Context:
         taken = {path[2] for path in self.workload.references if path[0] == "resources" and path[1] in open_types}
         return sorted(taken - {*self.service.variables, *self.borrowed})
 
-    def _bound(self, resource: Resource, output: str) -> Part:
+    def _bound(self, resource: Resource, output: str) -> Segment:
         binding = self.binding(resource)
         known = {"host": binding.backing.host, "port": binding.backing.port, **dict.fromkeys(("name", "database", "vhost", "bucket"), binding.database)}
         text = TYPES[resource.type].outputs[output].text

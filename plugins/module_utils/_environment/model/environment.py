@@ -50,7 +50,7 @@ PAGES_LOGIN = "observability-login"
 
 @dataclass(frozen=True)
 class Environment:
-    """``score``: the result of ``score_info``, with the descriptions of the services. ``serving``: that of ``serving_info``."""
+    """``score``: the result of ``score_info``, with the descriptions of the services. ``serving``: that of ``deployed_info``."""
 
     settings: Settings
     results: Results

@@ -70,7 +70,7 @@ class Request:
         return {**words, "plan_hash": self.plan_hash, "rollback": None if self.rollback is None else self.back}
 
     def scope(self, settings: PromotionSettings) -> dict[str, Any]:
-        """Return the request as ``serving_info`` takes it. A new environment has to find its registry first."""
+        """Return the request as ``deployed_info`` takes it. A new environment has to find its registry first."""
         source = settings.source if "registry" in settings.environment.results else ""
         words = self.words("candidate", "commit", "service", "version", "plan")
         return {"from": source, "rollback": self.back, **words}

@@ -152,7 +152,7 @@ class PromotionSettings:
         }
 
     def scope(self, promotion: Mapping[str, Any], purpose: str = "", tag: str = "") -> dict[str, Any]:
-        """Return the option ``scope`` of the modules ``serving_*``. ``tag``: that of the checkout's release."""
+        """Return the option ``scope`` of the steps ``deployed_*``. ``tag``: that of the checkout's release."""
         environment, settings = self.environment, self.environment.settings
         kept = "checkout" if is_on(self.value("checkout")) else "keep"
         return {

@@ -49,7 +49,7 @@ class Source:
 
 
 @dataclass(frozen=True)
-class _Part:
+class _WorkTree:
     """The source without its submodules and nested clones, or one of these. ``prefix`` is its path in the source with a ``/`` at the end.
 
     ``files`` and ``left_out`` are relative to ``folder``.
@@ -122,7 +122,7 @@ def _former(path: Path, since: str) -> set[str]:
     return set(found.split("\0")) - {""}
 
 
-def _source(path: Path, parts: Sequence[_Part]) -> Source:
+def _source(path: Path, parts: Sequence[_WorkTree]) -> Source:
     files = tuple(sorted(f"{part.prefix}{name}" for part in parts for name in part.files))
     revision, epoch = parts[0].last_commit
     return Source(path, revision, epoch, not revision or any(part.changed for part in parts), _content(path, files), _url(path), files)
@@ -231,7 +231,7 @@ def history(path: Path) -> list[str]:
     return _git(path, "rev-list", "--all", "--date-order").split()
 
 
-def _parts(folder: Path, prefix: str, ignored: Callable[[str], bool]) -> list[_Part]:
+def _parts(folder: Path, prefix: str, ignored: Callable[[str], bool]) -> list[_WorkTree]:
     """Return the folder and its submodules and nested clones, which git lists by the names of their folders only."""
     files, left_out, inner = [], [], []
     for name in _listed(folder):
@@ -248,7 +248,7 @@ def _parts(folder: Path, prefix: str, ignored: Callable[[str], bool]) -> list[_P
             left_out.append(name)
         elif os.path.lexists(here):
             files.append(name)
-    return [_Part(folder, prefix, tuple(files), tuple(left_out)), *inner]
+    return [_WorkTree(folder, prefix, tuple(files), tuple(left_out)), *inner]
 
 
 def _listed(folder: Path) -> list[str]:

@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, ports
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, InvalidInput, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.files import is_forbidden
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, foretold_if
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, check_mode_message_if
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.registry import files as registry_files
 from ansible_collections.slipway.platform.plugins.module_utils._images.registry import storage
@@ -127,7 +127,7 @@ def ensure(
     steps = _plan_absent(request, podman) if request.state == "absent" else _plan_present(request, podman, warnings)
     for step in (each for each in steps if each.deletes):
         verb = "would" if request.check_mode else "will"
-        progress(foretold_if(request.check_mode, f"the registry {verb} {step.words}"))
+        progress(check_mode_message_if(request.check_mode, f"the registry {verb} {step.words}"))
     if not request.check_mode:
         for step in steps:
             step.do()

@@ -15,12 +15,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
     first_start,
-    flaws,
     login,
-    machine_flaws,
+    machine_settings,
     pod_network,
     readiness,
     removal,
+    repairs,
     upgrade,
     volumes,
 )
@@ -123,8 +123,8 @@ def _foreseen(request: Request, engine: Engine) -> tuple[str, ...]:
     """Return what is wrong in the cluster, for check mode, which does not start a cluster or wait for it."""
     controller = request.cluster.node_names[0]
     try:
-        found = machine_flaws.look(engine, request.cluster)
-        found += tuple(flaws.look(engine, request.cluster.node_names))
+        found = machine_settings.look(engine, request.cluster)
+        found += tuple(repairs.look(engine, request.cluster.node_names))
         if request.provider:
             found += login.look(engine, controller)
         agent, release = pod_network.look(engine, controller), request.pod_network

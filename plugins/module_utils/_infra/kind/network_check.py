@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import firewall, firewall_rule, machine_flaws, network_probe, record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import firewall, firewall_rule, machine_settings, network_probe, record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.config import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import IMPORT, Engine
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Request, digest
@@ -60,7 +60,7 @@ def _without_failures(cluster: Cluster, engine: Engine, probe: Callable[[], Repo
         report = probe()
         if not report.failures:
             return report
-        obstacles = machine_flaws.obstacles(engine, cluster)
+        obstacles = machine_settings.obstacles(engine, cluster)
         if any(obstacle.stops for obstacle in obstacles):
             break
     raise network_probe.error(cluster, report, obstacles, firewall.filters_bridges())

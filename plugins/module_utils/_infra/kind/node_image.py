@@ -33,7 +33,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
     upgrade,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.image_name import BUILD, PACKAGES, PULLED
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.node_parts import ARCHIVE, MANIFEST, Addon, Kubernetes, Part
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.node_parts import ARCHIVE, MANIFEST, Addon, CachedBuild, Kubernetes
 
 _DID_NOT_COME_UP = "this cluster did not come up with upstream's node image"
 
@@ -96,9 +96,9 @@ class _Plan:
     """The result without its steps, and the parts that it names. Those of ``first`` need no other part. ``node`` is imported as the image."""
 
     result: Result
-    first: list[Part]
-    then: list[Part]
-    node: Part | None = None
+    first: list[CachedBuild]
+    then: list[CachedBuild]
+    node: CachedBuild | None = None
 
 
 def ensure(request: Request, progress: Progress, answers: Callable[[Reference], bool] = choice.registry_answers) -> Result:

@@ -38,7 +38,7 @@ PACKAGED = ("kubernetes-server", "kubernetes-node", "kubernetes-client", "coredn
 
 
 @dataclass(frozen=True)
-class Part:
+class CachedBuild:
     """A folder of the cache, which exists after ``make``. ``step``: its name in the module's result."""
 
     step: str
@@ -52,7 +52,7 @@ class Kubernetes:
 
     origin: str
     version: str
-    parts: tuple[Part, ...]
+    parts: tuple[CachedBuild, ...]
     programs: Mapping[str, Path]
 
 
@@ -61,7 +61,7 @@ class Addon:
     """A program of ours for a running cluster: its image, and the part with the ``ARCHIVE`` of that image."""
 
     image: str
-    part: Part
+    part: CachedBuild
 
 
 def source_version(files: Path) -> str:
@@ -92,11 +92,11 @@ class Workshop:
         self._cache = cache
         self._ticker = ticker
 
-    def part(self, step: str, folder: str, inputs: Mapping[str, str], text: str, build: build_cache.Build) -> Part:
+    def part(self, step: str, folder: str, inputs: Mapping[str, str], text: str, build: build_cache.Build) -> CachedBuild:
         """Describe a part in ``folder`` of the cache. ``text`` is shown while it is built."""
         inputs = {**inputs, "machine": platform.machine()}
         place = build_cache.place(self._cache, folder, inputs)
-        return Part(step, place, lambda: build_cache.ensure_shown(self._cache, folder, inputs, build, self._ticker, f"node image: {text}"))
+        return CachedBuild(step, place, lambda: build_cache.ensure_shown(self._cache, folder, inputs, build, self._ticker, f"node image: {text}"))
 
     @cached_property
     def _go(self) -> go.Toolchain:
@@ -105,7 +105,7 @@ class Workshop:
     def _source(self, module: str) -> dict[str, str]:
         return {"source": go.source_digest(self._files / module), "go": self._go.version}
 
-    def _compiled(self, step: str, module: str, packages: Mapping[str, str]) -> Part:
+    def _compiled(self, step: str, module: str, packages: Mapping[str, str]) -> CachedBuild:
         """Describe programs of a Go module. ``packages``: the package of each program, by its name."""
 
         def build(folder: Path, log: Path) -> None:
@@ -115,15 +115,15 @@ class Workshop:
         return self.part(step, step, self._source(module), f"compiling {step}", build)
 
     @cached_property
-    def kind(self) -> Part:
+    def kind(self) -> CachedBuild:
         return self._compiled("kind", "modules", {"kind": "sigs.k8s.io/kind"})
 
     @cached_property
-    def agents(self) -> Part:
+    def agents(self) -> CachedBuild:
         return self._compiled("agents", "agents", {"agents": ".", **{name: f"./{name}" for name in ("pause", "wait-for-policies", "probe")}})
 
     @cached_property
-    def debian(self) -> Part:
+    def debian(self) -> CachedBuild:
         """The Debian packages of a node, as root.tar."""
         recipe = rootfs.Recipe(self._suite, "distroless", node_root.PACKAGES, (), [("/bin/sh", "-ec", node_root.SET_UP)])
 
@@ -170,8 +170,8 @@ class Workshop:
         programs = {name: part.path / name for part in parts for name in pins.PACKAGES[part.step].programs}
         return Kubernetes(image_name.PACKAGES, f"v{fetch.version('kubernetes-server')}", parts, programs)
 
-    def _package(self, name: str) -> Part:
-        return Part(name, fetch.place(name, self._cache), lambda: fetch.ensure(name, self._cache, self._ticker))
+    def _package(self, name: str) -> CachedBuild:
+        return CachedBuild(name, fetch.place(name, self._cache), lambda: fetch.ensure(name, self._cache, self._ticker))
 
     @cached_property
     def _recipe(self) -> dict[str, str]:
@@ -201,7 +201,7 @@ class Workshop:
         yield root
         shutil.rmtree(root)
 
-    def node(self, kubernetes: Kubernetes) -> Part:
+    def node(self, kubernetes: Kubernetes) -> CachedBuild:
         """Describe the whole file system of a node, as node.tar."""
 
         def build(folder: Path, log: Path) -> None:
@@ -212,7 +212,7 @@ class Workshop:
         home = "node-image" if kubernetes.origin == image_name.BUILD else f"node-image-{kubernetes.origin}"
         return self.part("image", home, self._inputs(kubernetes), "assembling the node", build)
 
-    def components(self, kubernetes: Kubernetes) -> Part:
+    def components(self, kubernetes: Kubernetes) -> CachedBuild:
         """Describe the images of Kubernetes' components, for the upgrade of a cluster."""
 
         def build(folder: Path, log: Path) -> None:

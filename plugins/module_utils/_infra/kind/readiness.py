@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition
 
 DEPLOYMENTS = ("coredns",)
-DAEMONSETS = ("kube-proxy",)  # changed in the running cluster: see flaws.py
+DAEMONSETS = ("kube-proxy",)  # changed in the running cluster: see repairs.py
 _KEY = tuple[str, str]
 
 

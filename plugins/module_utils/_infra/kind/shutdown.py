@@ -18,7 +18,7 @@ _UNITS = Path("/run/systemd/transient")
 _HALT = 37
 """SIGRTMIN+3, in systemd(1)."""
 _SECONDS = 45
-"""A node gives its pods 15 seconds: see ``flaws``."""
+"""A node gives its pods 15 seconds: see ``repairs``."""
 
 
 def unprepared(processes: Mapping[str, int]) -> dict[str, int]:

@@ -27,10 +27,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ticker impo
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
     config,
     first_start,
-    flaws,
     host,
     login,
-    machine_flaws,
+    machine_settings,
     network_check,
     network_probe,
     pod_network,
@@ -38,6 +37,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
     readiness,
     record,
     removal,
+    repairs,
     static_pods,
     upgrade,
     volumes,
@@ -99,7 +99,7 @@ class Work:
             self._engine.remove(decided.remove)
         if decided.create_network:
             self._engine.create_network(cluster.name)
-        mended = machine_flaws.open_firewall(self._engine, cluster)
+        mended = machine_settings.open_firewall(self._engine, cluster)
         for path in decided.unlink:
             (cluster.state / path).unlink()
             removal.remove_if_empty((cluster.state / path).parent)
@@ -123,9 +123,9 @@ class Work:
 
     def _prepare_shutdown(self) -> tuple[str, ...]:
         try:
-            return machine_flaws.prepare_shutdown(self._engine, self._request.cluster)
+            return machine_settings.prepare_shutdown(self._engine, self._request.cluster)
         except CommandFailed as error:
-            self.warnings.append(f"{machine_flaws.NO_CLEAN_SHUTDOWN}, after 90 seconds: {error.message}")
+            self.warnings.append(f"{machine_settings.NO_CLEAN_SHUTDOWN}, after 90 seconds: {error.message}")
             return ()
 
     def tear_down(self) -> bool:
@@ -178,7 +178,7 @@ class Work:
             if not any(_LAST_STEP in line for line in error.facts["last_lines"]):
                 self._engine.remove(cluster.node_names)
                 explained = f"cluster {cluster.name} could not be created; the full log is {state / 'create.log'}"
-                obstacles = [str(obstacle) for obstacle in machine_flaws.obstacles(self._engine, cluster)]
+                obstacles = [str(obstacle) for obstacle in machine_settings.obstacles(self._engine, cluster)]
                 raise CommandFailed("\n".join([explained, error.message, *obstacles]), **error.facts) from error
             # All nodes have joined, and only the kubeconfig is missing: a busy podman left out a container.
             self._export()
@@ -205,11 +205,11 @@ class Work:
         found: list[str] = []
 
         def repair() -> None:
-            for flaw, nodes in flaws.look(self._engine, cluster.node_names).items():
+            for flaw, nodes in repairs.look(self._engine, cluster.node_names).items():
                 if flaw not in found:
                     self._progress(Passing(f"cluster {cluster.name}: completing its setup") if new else f"cluster {cluster.name}: repairing: {flaw}")
                     found.append(flaw)
-                flaws.mend(self._engine, nodes, flaw)
+                repairs.mend(self._engine, nodes, flaw)
 
         self._until_answered(repair)
         return tuple(found)

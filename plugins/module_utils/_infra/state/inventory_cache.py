@@ -31,7 +31,7 @@ _UNREADABLE = (OSError, ValueError, SlipwayError)
 
 @dataclass(frozen=True)
 class Note:
-    """The answer of the module ``door``. It has no secret. ``home``: the option of modules.
+    """The answer of the step ``inventory_cache``. It has no secret. ``home``: the option of modules.
 
     ``sources``: the files and folders that it came from, besides the inventory and Ansible's settings; None if it also
     came from something else, such as a lookup. ``digest``: that of all these when the note was made. ``scores``: the

@@ -90,8 +90,8 @@ def _backups(ask: _Asker, site: Mapping[str, Any]) -> Answer:
     if not site["backups"]:
         ask.progress("This environment has no backups; slipway_backups in its inventory turns them on")
         return {"findings": []}
-    door = site["commands"].get("door", "")
-    return ask("the backups", "backup_status", {"site": site}, lambda line: ask.progress(with_verbs(line, door)))
+    cli_prefix = site["commands"].get("cli_prefix", "")
+    return ask("the backups", "backup_status", {"site": site}, lambda line: ask.progress(with_verbs(line, cli_prefix)))
 
 
 def _limited(ask: _Asker, params: Mapping[str, Any], versions: Answer, pulled: Answer) -> Result:
@@ -119,7 +119,7 @@ def _other_than(verdict: Verdict, findings: Sequence[Answer]) -> bool:
 
 
 def _versions(ask: _Asker, params: Mapping[str, Any]) -> tuple[Answer, Answer]:
-    """Return the results of ``promotion_status`` and, for a cluster that pulls its state, of ``tree_info``."""
+    """Return the results of ``promotion_status`` and, for a cluster that pulls its state, of ``gitops_info``."""
     site, tree = params["site"], params["tree"]
     store, namespace = site["state"], site["services_namespace"]
     place = {"kubeconfig": store["kubeconfig"], "namespace": namespace}
@@ -129,7 +129,7 @@ def _versions(ask: _Asker, params: Mapping[str, Any]) -> tuple[Answer, Answer]:
     released = list(site["results"].get("release_result", {}).get("services", ()))
     committed = {**place, "tree": tree, "environment": store["environment"], "services": released}
     ask_tree = ask.optional if params.get("limited") else ask
-    pulled = ask_tree("the committed versions", "tree_info", committed) if tree else {}
+    pulled = ask_tree("the committed versions", "gitops_info", committed) if tree else {}
     rollout = {} if tree else ask.optional("the rollout", "rollout", {**place, "name": namespace})
     here = {
         **place,

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.patches import placement_in_set
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import busy, isolation
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import count
@@ -23,7 +23,7 @@ def evidence(params: dict[str, Any], check_mode: bool, progress: Progress) -> Re
         plans = [(request.service, ", ".join(sorted(request.checks))) for request in wanted]
         lines = [f"would verify {service}: {checks}; nothing was verified" for service, checks in plans]
         for line in lines:
-            progress(Foretold(line))
+            progress(CheckModeMessage(line))
         return Result((), tuple(lines))
     if not wanted:
         return Result((), (), count(()))
@@ -39,7 +39,7 @@ def network_policy_info(params: dict[str, Any], check_mode: bool, progress: Prog
     if not services:
         return isolation.Result()
     if check_mode:
-        progress(Foretold("would test whether the cluster enforces network policies, which a login needs"))
+        progress(CheckModeMessage("would test whether the cluster enforces network policies, which a login needs"))
         return isolation.Result()
     login = Path(params["pull_secret_file"]).read_bytes() if params["pull_secret_file"] else b""
     cluster = connect(Path(params["kubeconfig"]))

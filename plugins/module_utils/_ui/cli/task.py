@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules ``door`` and ``one_off``."""
+"""The steps ``inventory_cache`` and ``one_off``."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class Ran:
     changed: ClassVar[bool] = True
 
 
-def door(
+def inventory_cache(
     params: dict[str, Any],
     check_mode: bool,
     progress: Progress,

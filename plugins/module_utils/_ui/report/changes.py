@@ -15,7 +15,7 @@ LINES = 10
 WIDTH = 150
 BOOKKEEPING = tuple(
     f"slipway.platform.{name}"
-    for name in ("preflight", "results", "promotion_plan", "promotion_settings", "promotion_waiting", "serving_admit", "serving_publish")
+    for name in ("preflight", "results", "promotion_plan", "promotion_settings", "promotion_waiting", "deployed_admit", "deployed_publish")
 )
 """Modules whose changes only note what a run did."""
 WAITS = "__slipway_waits"

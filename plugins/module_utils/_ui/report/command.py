@@ -45,8 +45,8 @@ class Command:
     def _verb(self, flags: Sequence[str]) -> str:
         """Return the verb of ./slipway if the run has the form that the script gives it. No verb takes a password."""
         playbooks, tags = list(self.options.get("args") or ()), [tag for tag in self.options.get("tags") or () if tag != "all"]
-        door = Started(self.folder, self.folder, tuple(map(str, self.options.get("inventory") or ()))).door()
-        if not door or len(playbooks) != 1 or not playbooks[0].startswith(_OURS) or self.options.get("subset") or self.options.get("skip_tags"):
+        cli_prefix = Started(self.folder, self.folder, tuple(map(str, self.options.get("inventory") or ()))).cli_prefix()
+        if not cli_prefix or len(playbooks) != 1 or not playbooks[0].startswith(_OURS) or self.options.get("subset") or self.options.get("skip_tags"):
             return ""
         if (given := self._variables()) is None:
             return ""
@@ -54,7 +54,7 @@ class Command:
         if "check" not in given and playbooks[0] == f"{_OURS}promote":  # only a check saves its plan
             given.pop("save", None)
         words = spelled(playbooks[0].removeprefix(_OURS), given)
-        return f"{door} {shlex.join(words)}" if words else ""
+        return f"{cli_prefix} {shlex.join(words)}" if words else ""
 
     def _variables(self) -> dict[str, str] | None:
         """Return the variables of ``-e``; None if ./slipway did not write them."""

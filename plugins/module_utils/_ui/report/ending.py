@@ -64,12 +64,12 @@ def result(run: Ended) -> list[str]:
     return [f"{_INTENDED[found['as_intended']]} {_HEALTHY.get(found['healthy'], 'Their health is unknown.')}", last]
 
 
-def following(run: Ended, door: str, command: Callable[..., str]) -> list[str]:
+def following(run: Ended, cli_prefix: str, command: Callable[..., str]) -> list[str]:
     """Name the next command. A failure, a wait and the summary of a release have named their own."""
-    if run.failed or run.waits or not door:
+    if run.failed or run.waits or not cli_prefix:
         return []
     if run.check_mode and not run.heard.get("promotion_plan", {}).get("stands"):
-        return [f"Next: {run.foretold}"] if run.foretold.startswith(door) else []
+        return [f"Next: {run.foretold}"] if run.foretold.startswith(cli_prefix) else []
     if step := run.heard.get("promotion_statement", {}).get("follows"):
         if shipment := step.get("shipment"):
             return [f"Next: {ship_command(**shipment)}"]
@@ -80,4 +80,4 @@ def following(run: Ended, door: str, command: Callable[..., str]) -> list[str]:
     if "summary" in run.heard or status.get("advice"):
         return []
     words = "wake" if status.get("versions", {}).get("healthy") == "asleep" else _NEXT.get(run.playbook, "status")
-    return [f"Next: {door} {words}"] if words else []
+    return [f"Next: {cli_prefix} {words}"] if words else []

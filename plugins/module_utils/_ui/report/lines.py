@@ -18,9 +18,9 @@ Result = Mapping[str, Any]
 SERVICES = 3
 STEPS = 3
 NOTHING_TO_DO = "nothing was changed, and a run without --check would change nothing"
-"""The end of a check in which no step has anything to do. Any other step reports a change or a ``Foretold``."""
-FORETELLS = "__slipway_foretells"
-"""In a check, the message of a task ``debug`` with this variable counts as ``Foretold``."""
+"""The end of a check in which no step has anything to do. Any other step reports a change or a ``CheckModeMessage``."""
+CHECK_MODE_MESSAGE = "__slipway_check_mode_message"
+"""In a check, the message of a task ``debug`` with this variable counts as ``CheckModeMessage``."""
 
 
 DOING = "__slipway_doing"

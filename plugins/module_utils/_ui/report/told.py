@@ -61,7 +61,7 @@ _GOOD: Mapping[str, Callable[[Result], Iterator[Judged]]] = {
     "certificate_expiry_info": _certificates,
     "evidence": _evidence,
     _PLAN: _gates,
-    "tree_info": _arrivals,
+    "gitops_info": _arrivals,
 }
 """Good verdicts of each module. All return the others in the same form, as ``findings``."""
 

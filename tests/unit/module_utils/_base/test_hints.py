@@ -60,10 +60,10 @@ def test_daily_commands_are_named_only_where_they_work(tmp_path: Path) -> None:
     (tmp_path / "inventories/dev").mkdir(parents=True)
     (tmp_path / "inventories/dev/hosts.yml").touch()
     (tmp_path / "dev").symlink_to("inventories/dev")
-    assert Started(tmp_path, tmp_path, ["dev"]).door() == ""
+    assert Started(tmp_path, tmp_path, ["dev"]).cli_prefix() == ""
     (tmp_path / "slipway").touch()
     given = [["dev"], [f"{tmp_path}/inventories/dev/hosts.yml"], ["localhost,"], ["dev", "dev"], []]
-    assert [Started(tmp_path, tmp_path, each).door() for each in given] == ["./slipway dev", "./slipway dev", "", "", ""]
+    assert [Started(tmp_path, tmp_path, each).cli_prefix() for each in given] == ["./slipway dev", "./slipway dev", "", "", ""]
 
 
 def test_a_hint_can_name_another_environment() -> None:
@@ -128,5 +128,5 @@ def test_advice_has_the_form_that_was_typed(tmp_path):
     assert Started(*place).command("site") == "./slipway dev deploy"
     assert typed.command("site") == "ansible-playbook site.yml -i inventories/dev"
     assert typed.command("promote") == "ansible-playbook slipway.platform.promote -i inventories/dev"
-    advice = with_verbs("run `site.yml --tags postgres`", typed.door(), typed.ansible)
+    advice = with_verbs("run `site.yml --tags postgres`", typed.cli_prefix(), typed.ansible)
     assert advice == "run ansible-playbook site.yml -i inventories/dev --tags postgres"

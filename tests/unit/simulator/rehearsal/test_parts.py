@@ -23,7 +23,7 @@ from simulator.record import Call
 from simulator.rehearsal import account, backups, facts, lock, process, report, resolver
 from simulator.rehearsal.facts import Facts, RehearsalError
 from simulator.rehearsal.run import Rehearsal
-from simulator.world.parts import REAL, Part
+from simulator.world.parts import REAL, Component
 
 COREFILE = """.:53 {
     errors
@@ -140,7 +140,7 @@ def test_what_a_run_ends_with() -> None:
         {"name": "Ensure the kind cluster", "status": "skipped", "why": "cluster_provider == 'kind'"},
     ]
     ran = report.Ran("site.yml", 0, 61.4, tasks, {"changed": 1, "failures": 0})
-    asked = report.Asked(made, ["eks CreateCluster: no such parameter"], [Part("ECR", REAL, "a registry")], ["PostgreSQL is another"])
+    asked = report.Asked(made, ["eks CreateCluster: no such parameter"], [Component("ECR", REAL, "a registry")], ["PostgreSQL is another"])
     said = report.lines(ran, asked, ["curl https://hello.example.com/"])
     assert said[0] == "Rehearsed: site.yml in 61 s, status 0, changed 1, failures 0"
     text = "\n".join(said)

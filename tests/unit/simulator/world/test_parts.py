@@ -13,7 +13,7 @@ from support.adopted import Rehearsed, rehearsed
 
 from simulator.eks.catalogue import ADDONS
 from simulator.world.addons import TABLE, Addons
-from simulator.world.parts import NOT_RUN, REAL, STAND_IN, Part, Parts, summary
+from simulator.world.parts import NOT_RUN, REAL, STAND_IN, Component, Parts, summary
 
 
 @pytest.fixture
@@ -29,7 +29,7 @@ def _workload(world: Rehearsed, kind: str, name: str, image: str, **status: int)
     world.api.put(f"/apis/apps/v1/namespaces/kube-system/{kind.lower()}s/{name}", content)
 
 
-def _parts(world: Rehearsed) -> dict[str, Part]:
+def _parts(world: Rehearsed) -> dict[str, Component]:
     return {part.name.removeprefix("EKS add-on "): part for part in Addons(world.aws.simulator, world.adopted).parts()}
 
 
@@ -54,7 +54,7 @@ def test_configuration_that_is_not_applied_is_told(world: Rehearsed) -> None:
 
 def test_what_is_not_in_the_cluster_is_not_run(world: Rehearsed) -> None:
     world.account.eks.create_addon(clusterName="one", addonName="coredns")
-    assert _parts(world)["coredns"] == Part("EKS add-on coredns", NOT_RUN, "the cluster has no Deployment kube-system/coredns")
+    assert _parts(world)["coredns"] == Component("EKS add-on coredns", NOT_RUN, "the cluster has no Deployment kube-system/coredns")
 
 
 def test_a_metrics_server_that_somebody_installed_is_real(world: Rehearsed) -> None:
@@ -87,20 +87,20 @@ def test_a_deleted_add_on_is_not_told_any_more(world: Rehearsed) -> None:
 
 
 def test_the_registry_asks_anew_and_sorts() -> None:
-    parts, found = Parts(), [Part("b", NOT_RUN, "no"), Part("c", REAL, "yes"), Part("a", NOT_RUN, "no")]
+    parts, found = Parts(), [Component("b", NOT_RUN, "no"), Component("c", REAL, "yes"), Component("a", NOT_RUN, "no")]
     parts.add(lambda: found)
-    parts.add(lambda: [Part("d", STAND_IN, "like it"), Part("c", REAL, "yes")])
+    parts.add(lambda: [Component("d", STAND_IN, "like it"), Component("c", REAL, "yes")])
     assert [part.name for part in parts.all()] == ["c", "d", "a", "b"]
     del found[0]
     assert [part.name for part in parts.all()] == ["c", "d", "a"]
 
 
 def test_the_summary() -> None:
-    lines = summary([Part("RDS", REAL, "PostgreSQL"), Part("EKS add-on x", NOT_RUN, "why")])
+    lines = summary([Component("RDS", REAL, "PostgreSQL"), Component("EKS add-on x", NOT_RUN, "why")])
     assert lines == ["real:", "  RDS           PostgreSQL", "accepted, not run:", "  EKS add-on x  why"]
     assert summary([]) == []
 
 
 def test_there_are_three_states() -> None:
     with pytest.raises(ValueError, match="'maybe' is not one of real, stand-in, accepted, not run"):
-        Part("RDS", "maybe", "")
+        Component("RDS", "maybe", "")

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.re
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.task import Prepared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 
 PLAYBOOK = "clone"
@@ -40,7 +40,7 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
     plan.check_exposure(steps, params["settings"]["unmasked"], bool(params["site"]["backups"]))
     action = plan.action(name, steps)
     if check_mode:
-        for line in (*lines, Foretold(f"Would {action}")):
+        for line in (*lines, CheckModeMessage(f"Would {action}")):
             progress(line)
         return Prepared(action)
     with swaps.preparing([step.part for step in steps], action, PLAYBOOK, asked) as swap:

@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.st
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, BackupTarget, Copy, by_kind, declared, listed
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, Denied, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -68,9 +68,9 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
     candidates = Candidates.of(params["candidates"]) if params["candidates"] else None
     if check_mode:
         names = ", ".join(each.part.name for each in outcome.parts) or "nothing"
-        progress(Foretold(f"Would restore {names} into the namespace {params['namespace']}"))
+        progress(CheckModeMessage(f"Would restore {names} into the namespace {params['namespace']}"))
         if candidates:
-            progress(Foretold(f"Would try the migration of {', '.join(candidates.digests)} there"))
+            progress(CheckModeMessage(f"Would try the migration of {', '.join(candidates.digests)} there"))
         outcome.check_known()
         return Result({}, [], outcome.report(), outcome.warnings())
     if context.store:

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.re
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupContext, Kept, Point, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
@@ -76,7 +76,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         raise InvalidInput(f"{taken[0].part} has a restore point {name} already, of {tell.when(taken[0].at)}: choose another name")
     if check_mode or not parts:
         names = ", ".join(part.name for part in parts)
-        planned = Foretold(f"Would save {names} as the restore point {name}")
+        planned = CheckModeMessage(f"Would save {names} as the restore point {name}")
         progress(planned if parts else "No service has data to save")
         return Saved([], bool(parts))
     context.store.check_room()
@@ -160,7 +160,7 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
     planned = replace(planned, action=planned.action + back.action)
     _shown([*planned.lines, *back.lines], progress)
     if check_mode:
-        progress(Foretold(f"Would {planned.action}"))
+        progress(CheckModeMessage(f"Would {planned.action}"))
         return Prepared(planned.action, revision=back.revision)
     return Prepared(planned.action, side_by_side.prepare(swaps, request, planned, params["damaged"]).name, back.revision)
 

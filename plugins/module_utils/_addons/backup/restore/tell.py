@@ -12,14 +12,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.re
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import BackupTarget, Fingerprint, Item, Kept, Point, differences
 from ansible_collections.slipway.platform.plugins.module_utils._base import hints, table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage
 
 _MOST_ITEMS, _MOST_POINTS = 20, 10
 
 
 def command(commands: Mapping[str, str], playbook: str, /, **variables: str) -> str:
     """``commands``: the start of each playbook's command, and as ``door`` that of the verbs."""
-    return hints.command(commands.get("door", ""), commands.get(playbook, f"{playbook}.yml"), playbook, variables)
+    return hints.command(commands.get("cli_prefix", ""), commands.get(playbook, f"{playbook}.yml"), playbook, variables)
 
 
 def when(moment: datetime) -> str:
@@ -113,4 +113,4 @@ def _covering(parts: Sequence[BackupTarget]) -> list[str]:
 
 def resumed(action: str, check_mode: bool) -> str:
     began = f"An earlier run began to {action}"
-    return Foretold(f"{began}; this run would finish that") if check_mode else f"{began}; this run finishes that"
+    return CheckModeMessage(f"{began}; this run would finish that") if check_mode else f"{began}; this run finishes that"

@@ -37,7 +37,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 class Result:
     """``plan``: for the later steps; empty if there is nothing to do. ``change``: a phrase for the question.
 
-    ``serving``: the saved release, as ``serving_info`` describes one. ``results_of_roles``: the saved results of the roles that a rebuild does not run first.
+    ``serving``: the saved release, as ``deployed_info`` describes one. ``results_of_roles``: the saved results of the roles that a rebuild does not run first.
     """
 
     changed: bool = True

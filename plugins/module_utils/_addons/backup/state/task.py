@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.st
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import CheckModeMessage, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 
 
@@ -57,7 +57,7 @@ def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress)
     if step == "plan":
         planned = rebuild.plan(place, params["to"].strip(), params["site"].get("history") or "")
         if check_mode and planned.change:
-            progress(Foretold(f"Would {planned.change}"))
+            progress(CheckModeMessage(f"Would {planned.change}"))
         return planned
     if check_mode:
         return rebuild.Result()

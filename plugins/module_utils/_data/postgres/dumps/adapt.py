@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.order import Order
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.script import Part, refused, rule
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.script import Fragment, refused, rule
 
 _NAME = r'(?:(?:U&)?"_*"|[\w$\x80-\xff]+)'
 _THEN = r'(?:\s+|(?="))'  # a quoted name needs no space before it
@@ -71,7 +71,7 @@ class Adapter:
         """Whether the dump had the comments with which pg_dump marks its start and its end."""
         return bool(self._marks)
 
-    def adapted(self, parts: Iterable[Part]) -> Iterator[bytes]:
+    def adapted(self, parts: Iterable[Fragment]) -> Iterator[bytes]:
         """Yield the SQL to run. Every line keeps its number, so that psql's errors point into the dump."""
         kept = True
         for part in parts:
@@ -91,7 +91,7 @@ class Adapter:
             raise InvalidInput("the file is no dump of a database: it creates nothing. To run SQL on the present data, use ./slipway ENVIRONMENT psql")
         yield self._order.end()
 
-    def _comment(self, part: Part) -> bytes:
+    def _comment(self, part: Fragment) -> bytes:
         """Return the SQL that a comment of pg_dump calls for."""
         if mark := _MARK.match(part.text):
             self._marks["end" if mark[1] else "start"] += 1
@@ -101,13 +101,13 @@ class Adapter:
             return b"ALTER SCHEMA public OWNER TO CURRENT_USER; "
         return b""
 
-    def _command(self, part: Part) -> bytes:
+    def _command(self, part: Fragment) -> bytes:
         if part.code not in (b"connect", b"c", b"encoding", b"restrict", b"unrestrict"):
             raise refused(part.line, part.code, "remove the line")
         self._moved_on |= self._created and part.code in (b"connect", b"c")
         return b""
 
-    def _statement(self, part: Part) -> bytes:
+    def _statement(self, part: Fragment) -> bytes:
         code = part.code
         if code.startswith((b"INSERT ", b"SELECT pg_catalog.lowrite(")):  # a dump may have millions
             return self._order.placed(part.text, code)
@@ -126,7 +126,7 @@ class Adapter:
         edits = owners + self._schema(part) + _begins(code)
         return self._order.placed(_edited(part.text, edits), code)
 
-    def _count(self, part: Part) -> None:
+    def _count(self, part: Fragment) -> None:
         """Note whether the statement creates something."""
         if _CREATES.match(part.code):
             if self._moved_on:
@@ -135,7 +135,7 @@ class Adapter:
             self._created = True
         self._empty &= not (self._created or _MAY_CREATE.match(part.code))
 
-    def _privilege(self, part: Part) -> bytes:
+    def _privilege(self, part: Fragment) -> bytes:
         """The role that loads stands in for the owner, which gets its privileges together with the objects."""
         if _ON_PUBLIC.match(part.code) and not self._owns_public:  # this object will not change its owner
             return part.text
@@ -143,7 +143,7 @@ class Adapter:
         edits = [(span, b"CURRENT_USER") for span in names if _unquoted(part.text[slice(*span)]) == self._owner]
         return _edited(part.text, edits)
 
-    def _schema(self, part: Part) -> list[_Edit]:
+    def _schema(self, part: Fragment) -> list[_Edit]:
         """The new database has the schemas of its extensions already. A schema without a name has that of its role."""
         if not (found := _SCHEMA.match(part.code)) or not (found["name"] or found["owned"]):
             return []
@@ -154,7 +154,7 @@ class Adapter:
             edits.append((found.span("owned"), b"" if found["name"] else part.text[slice(*found.span("role"))]))
         return edits
 
-    def _extension(self, part: Part, found: re.Match[bytes]) -> bytes:
+    def _extension(self, part: Fragment, found: re.Match[bytes]) -> bytes:
         quoted = part.text[slice(*found.span(1))]
         name, schema = _unquoted(quoted), _unquoted(part.text[slice(*found.span(2))])
         if name in self._present and schema in ("", self._present[name]):

@@ -46,7 +46,7 @@ _GUARD = (
 
 
 @dataclass(frozen=True)
-class Part:
+class Fragment:
     """A part of the script, with the line of its start.
 
     ``code``: of a statement, see ``Lexer``; of a command, its name.
@@ -69,7 +69,7 @@ class Script:
         self._at, self._line, self._standard = 0, 1, True
         self._pairs: re.Pattern[bytes] | None = None
 
-    def __iter__(self) -> Iterator[Part]:
+    def __iter__(self) -> Iterator[Fragment]:
         while start := self._ahead():
             if space := _SPACE.match(self._seen, self._at):
                 yield self._part("space", space.end())
@@ -97,8 +97,8 @@ class Script:
         self._raw, self._at = rest, 0
         self._seen = self._pairs.sub(b"\xff\xff", rest) if self._pairs else rest
 
-    def _part(self, kind: Kind, end: int, code: bytes = b"") -> Part:
-        part = Part(kind, self._raw[self._at : end], self._line, code)
+    def _part(self, kind: Kind, end: int, code: bytes = b"") -> Fragment:
+        part = Fragment(kind, self._raw[self._at : end], self._line, code)
         if b"\0" in part.text:  # psql would drop the rest of the line without a word
             line = part.line + part.text.count(b"\n", 0, part.text.index(b"\0"))
             raise InvalidInput(f"the dump is damaged: it has a zero byte in line {line}")
@@ -112,7 +112,7 @@ class Script:
             self._fill()
         return end
 
-    def _command(self) -> Iterator[Part]:
+    def _command(self) -> Iterator[Fragment]:
         """A command ends with its line, or at the next backslash. Two backslashes lead back to SQL."""
         found = _COMMAND.match(self._seen, self._at, self._end_of_line())
         assert found
@@ -124,7 +124,7 @@ class Script:
         else:
             yield part
 
-    def _scanned(self, kind: Kind, start: bytes) -> Generator[Part, None, Part]:
+    def _scanned(self, kind: Kind, start: bytes) -> Generator[Fragment, None, Fragment]:
         """Return the last part of a statement or comment. Yield earlier ones, if it is very long or needs a guard."""
         lexer, first, end = Lexer(start, self._standard), self._line, self._at
         while True:
@@ -135,7 +135,7 @@ class Script:
                 raise refused(line, name, "end the statement with a semicolon")
             if lexer.done or end - self._at >= MIB:
                 if kind == "statement" and (lexer.doubtful or not lexer.done):
-                    yield Part("space", _GUARD % (b"on" if self._standard else b"off"), first)
+                    yield Fragment("space", _GUARD % (b"on" if self._standard else b"off"), first)
                 part = self._part(kind, end, bytes(lexer.code))
                 if lexer.done:
                     return part
@@ -149,7 +149,7 @@ class Script:
             self._fill()
             end = self._at + scanned
 
-    def _statement(self, start: bytes) -> Iterator[Part]:
+    def _statement(self, start: bytes) -> Iterator[Fragment]:
         part = yield from self._scanned("statement", start)
         if part.kind == "statement" and (mode := _mode(part)):
             yield from self._set(part, (mode[1] or b"").lower(), mode[2], mode.re is _RESETS and not mode[1])
@@ -158,7 +158,7 @@ class Script:
         if part.kind == "statement" and _COPY.match(part.code):
             yield from self._rows(part.line)
 
-    def _set(self, part: Part, name: bytes, value: bytes, both: bool = False) -> Iterator[Part]:
+    def _set(self, part: Fragment, name: bytes, value: bytes, both: bool = False) -> Iterator[Fragment]:
         """Follow a change of how text is read. psql would follow it only from the next line on, so a line ends here."""
         value, strings = re.sub(rb"[_-]", b"", value.lower()), name.startswith(b"s")
         before = self._standard, self._pairs
@@ -170,13 +170,13 @@ class Script:
         if before != (self._standard, self._pairs):
             self._go_on_with(self._raw[self._at :])
             if not self._ahead().startswith((b"\n", b"\r\n")):
-                yield Part("space", b"\n", part.line)
+                yield Fragment("space", b"\n", part.line)
 
-    def _rows(self, first: int) -> Iterator[Part]:
+    def _rows(self, first: int) -> Iterator[Fragment]:
         """The rows begin in the next line. SQL that follows the COPY in its own line runs after them."""
         rest = self._part("more", self._end_of_line()).text
         if _NO_SQL.fullmatch(rest):
-            yield Part("more", rest, first)
+            yield Fragment("more", rest, first)
         while not (end := _END_OF_ROWS.search(self._raw, self._at)):
             if self._ended:
                 raise InvalidInput(f"the dump is cut off: the rows of the COPY in line {first} have no end")
@@ -187,7 +187,7 @@ class Script:
             self._go_on_with(rest + b"\n" + self._raw[self._at :])
 
 
-def _mode(part: Part) -> re.Match[bytes] | None:
+def _mode(part: Fragment) -> re.Match[bytes] | None:
     """Match a statement that changes how text is read. The groups are the setting and its value."""
     if part.code[:3].upper() not in (b"SET", b"SEL", b"RES", b"DIS"):
         return None

@@ -76,15 +76,15 @@ def _plain(name: str) -> str:
     return name.lower().replace("_", "-")
 
 
-def report(missing: Sequence[Item], door: str, playbook: str) -> str:
+def report(missing: Sequence[Item], cli_prefix: str, playbook: str) -> str:
     """Return the message about secrets without a value, with the step for each."""
 
     def step(item: Item) -> str:
         service, alias = words(item)
         if not item.get("own"):
             return f"write the value of {alias} into {item['file']}, with mode 0600"
-        if door:
-            return " ".join(filter(None, (door, "secret set", service, alias)))
+        if cli_prefix:
+            return " ".join(filter(None, (cli_prefix, "secret set", service, alias)))
         return f"{playbook}{service and f' -e service={service}'} -e secret={alias} -e file=<file with the value>"
 
     steps = sorted(map(step, {item["name"]: item for item in reversed(missing)}.values()))

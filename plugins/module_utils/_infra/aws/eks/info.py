@@ -21,7 +21,7 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True)
-class Part:
+class Component:
     """Node group or add-on. ``issues``: one text, "" for none."""
 
     name: str
@@ -52,8 +52,8 @@ class Result:
     issues: str = ""
     support: Support = field(default_factory=Support)
     insights: tuple[Insight, ...] = ()
-    nodegroups: tuple[Part, ...] = ()
-    addons: tuple[Part, ...] = ()
+    nodegroups: tuple[Component, ...] = ()
+    addons: tuple[Component, ...] = ()
     versions: tuple[Support, ...] = ()
     problems: tuple[str, ...] = ()
 
@@ -80,8 +80,8 @@ def task(aws: Aws, params: Mapping[str, Any]) -> Result:
         result = replace(
             _of(result, found),
             support=versions.of(found.get("version", "")),
-            nodegroups=tuple(attempt(lambda: [_part(each, "nodegroupName", "version") for each in node_groups(aws, name)], list[Part]())),
-            addons=tuple(attempt(lambda: _addons(aws, name), list[Part]())),
+            nodegroups=tuple(attempt(lambda: [_part(each, "nodegroupName", "version") for each in node_groups(aws, name)], list[Component]())),
+            addons=tuple(attempt(lambda: _addons(aws, name), list[Component]())),
             insights=tuple(attempt(lambda: insights.listed(aws, name), list[Insight]())),
         )
     return replace(result, problems=tuple(problems))
@@ -107,11 +107,11 @@ def _of(result: Result, found: Mapping[str, Any]) -> Result:
     )
 
 
-def _addons(aws: Aws, cluster: str) -> list[Part]:
+def _addons(aws: Aws, cluster: str) -> list[Component]:
     names = aws.listed("eks", "list_addons", "addons", clusterName=cluster)
     found = aws.together(lambda name: aws.call("eks", "describe_addon", clusterName=cluster, addonName=name)["addon"], names)
     return [_part(each, "addonName", "addonVersion") for each in found]
 
 
-def _part(found: Mapping[str, Any], name: str, version: str) -> Part:
-    return Part(str(found.get(name, "")), str(found.get(version, "")), str(found.get("status", "")), health(found))
+def _part(found: Mapping[str, Any], name: str, version: str) -> Component:
+    return Component(str(found.get(name, "")), str(found.get(version, "")), str(found.get("status", "")), health(found))

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import take
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields, groups, plan, settle
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import Part
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import PlannedResource
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import InstanceResources, read
 
@@ -103,7 +103,7 @@ def _restored(aws: Aws, request: Request, found: InstanceResources, check_mode: 
     return replace(done, before=first["before"], actions=(*first["actions"], *done.actions))
 
 
-def _replicated(aws: Aws, request: Request, instance: Mapping[str, Any] | None, check_mode: bool) -> Part:
+def _replicated(aws: Aws, request: Request, instance: Mapping[str, Any] | None, check_mode: bool) -> PlannedResource:
     part = plan.replication(request, instance)
     if instance and request.replicate_backups and not check_mode:
         other = Aws(replace(aws.access, region=request.replicate_backups["region"]), aws.progress, aws.clock)
@@ -126,7 +126,7 @@ def _foreseen(instance: dict[str, Any]) -> dict[str, Any] | None:
     return None if settle.status(instance) == "deleting" else instance
 
 
-def _differs(part: Part) -> dict[str, Any]:
+def _differs(part: PlannedResource) -> dict[str, Any]:
     """Return the settings that RDS's answer must show before the changes count as begun. A new instance has its settings from the start."""
     return {name: value for name, value in part.after.items() if part.before and name in fields.FIELDS and part.before[name] != value}
 
@@ -159,7 +159,7 @@ def _absent(aws: Aws, request: Request, found: InstanceResources, check_mode: bo
     return Result(**_converged(parts), name=request.name, final_snapshot=snapshot, shared_with=users)
 
 
-def _converged(parts: Iterable[Part]) -> dict[str, Any]:
+def _converged(parts: Iterable[PlannedResource]) -> dict[str, Any]:
     parts = list(parts)
     return {
         "before": {part.name: dict(part.before) for part in parts},
@@ -169,7 +169,7 @@ def _converged(parts: Iterable[Part]) -> dict[str, Any]:
     }
 
 
-def _result(request: Request, parts: list[Part], instance: Mapping[str, Any] | None) -> Result:
+def _result(request: Request, parts: list[PlannedResource], instance: Mapping[str, Any] | None) -> Result:
     common = _converged(parts)
     if instance is None:
         known = {"port": request.fields["port"], "database": request.database, "username": request.username, "engine_version": request.engine_version}

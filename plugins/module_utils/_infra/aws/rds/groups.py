@@ -19,7 +19,7 @@ _AT_ONCE = 20  # parameters that ModifyDBParameterGroup accepts in one call
 
 
 @dataclass(frozen=True)
-class Part:
+class PlannedResource:
     """Resource of the set. ``before`` and ``after``: {} if it does not exist. ``notes``: for people."""
 
     name: str
@@ -37,20 +37,20 @@ def tag_steps(what: str, arn: str, before: Mapping[str, str], after: Mapping[str
         yield Step(f"untag {what}", "rds", "remove_tags_from_resource", {"ResourceName": arn, "TagKeys": fewer})
 
 
-def subnets(request: Request, found: InstanceResources) -> Part:
+def subnets(request: Request, found: InstanceResources) -> PlannedResource:
     what, group = f"subnet group {request.name}", found.subnet_group
     its_tags = tags.wanted(found.subnet_group_tags, request.tags, request.purge_tags)
     after = {"subnets": list(request.subnets), "tags": its_tags}
     names = {"DBSubnetGroupName": request.name, "SubnetIds": list(request.subnets)}
     if group is None:
         create = names | {"DBSubnetGroupDescription": f"Subnets of {request.name}", "Tags": tags.pairs(its_tags)}
-        return Part(what, {}, after, (Step(f"create {what}", "rds", "create_db_subnet_group", create),))
+        return PlannedResource(what, {}, after, (Step(f"create {what}", "rds", "create_db_subnet_group", create),))
     before: dict[str, Any] = {"subnets": sorted(each["SubnetIdentifier"] for each in group.get("Subnets") or ()), "tags": dict(found.subnet_group_tags)}
     steps = [Step(f"set the subnets of {what}", "rds", "modify_db_subnet_group", names)] if before["subnets"] != after["subnets"] else []
-    return Part(what, before, after, (*steps, *tag_steps(what, group["DBSubnetGroupArn"], before["tags"], its_tags)))
+    return PlannedResource(what, before, after, (*steps, *tag_steps(what, group["DBSubnetGroupArn"], before["tags"], its_tags)))
 
 
-def parameters(aws: Aws, request: Request, found: InstanceResources) -> Part:
+def parameters(aws: Aws, request: Request, found: InstanceResources) -> PlannedResource:
     """Plan the parameter group. Reset parameters that are set but no longer requested to RDS's defaults."""
     what, group = f"parameter group {request.parameter_group}", found.parameter_group
     its_tags = tags.wanted(found.parameter_group_tags, request.tags, request.purge_tags)
@@ -72,7 +72,7 @@ def parameters(aws: Aws, request: Request, found: InstanceResources) -> Part:
         steps += tag_steps(what, group["DBParameterGroupArn"], before["tags"], its_tags)
     waits = [key for key in (*sorted(differs), *gone) if found.instance and kinds[key] == "static"]
     notes = (f"{', '.join(waits)}: takes effect after a reboot of {request.name}",) if waits else ()
-    return Part(what, before, after, tuple(steps), notes)
+    return PlannedResource(what, before, after, tuple(steps), notes)
 
 
 def _kinds(aws: Aws, family: str, names: list[str]) -> dict[str, str]:

@@ -13,14 +13,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields, settle
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import Part, tag_steps
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import PlannedResource, tag_steps
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import InstanceResources
 
 _IOPS_FROM = 400  # GiB; with gp3, IOPS can only be provisioned from this size on
 
 
-def create(request: Request) -> Part:
+def create(request: Request) -> PlannedResource:
     what, wanted = f"instance {request.name}", _wanted(request)
     after = {**wanted, **_fixed(request), "tags": dict(request.tags)}
     ask: dict[str, Any] = {"DBInstanceIdentifier": request.name, "Engine": "postgres", "MasterUsername": request.username, "DBSubnetGroupName": request.name}
@@ -30,11 +30,11 @@ def create(request: Request) -> Part:
     for name, value in wanted.items():
         ask |= fields.created(name, value)
     if request.snapshot:  # ensure.py takes this step
-        return Part(what, {}, after, (Step(f"restore {what} from {request.snapshot}", "rds", ""),))
-    return Part(what, {}, after, (Step(f"create {what}", "rds", "create_db_instance", ask),))
+        return PlannedResource(what, {}, after, (Step(f"restore {what} from {request.snapshot}", "rds", ""),))
+    return PlannedResource(what, {}, after, (Step(f"create {what}", "rds", "create_db_instance", ask),))
 
 
-def update(aws: Aws, request: Request, instance: Mapping[str, Any]) -> Part:
+def update(aws: Aws, request: Request, instance: Mapping[str, Any]) -> PlannedResource:
     """Plan the changes of an instance. ``instance``: answer of DescribeDBInstances."""
     if request.snapshot and tags.mapping(instance.get("TagList")).get(backups.SOURCE_TAG) != request.snapshot:
         raise Conflict(
@@ -62,7 +62,7 @@ def update(aws: Aws, request: Request, instance: Mapping[str, Any]) -> Part:
     steps = (*_modify(request, instance, differs, version), *tag_steps(f"instance {request.name}", instance["DBInstanceArn"], had, after_tags))
     fixed = _fixed(request) | {"subnet_group": fields.subnet_group(instance)}
     fixed |= {"kms_key": instance.get("KmsKeyId", "")} if request.keep_kms_key else {}
-    return Part(f"instance {request.name}", {**before, **fixed, "tags": had}, {**wanted, **fixed, "tags": after_tags}, steps, tuple(notes))
+    return PlannedResource(f"instance {request.name}", {**before, **fixed, "tags": had}, {**wanted, **fixed, "tags": after_tags}, steps, tuple(notes))
 
 
 def _wanted(request: Request) -> dict[str, Any]:
@@ -164,7 +164,7 @@ def _numbers(version: str) -> tuple[int, ...]:
     return tuple(int(part) for part in version.split(".")[:2] if part.isdecimal())
 
 
-def delete(aws: Aws, request: Request, found: InstanceResources) -> tuple[list[Part], str]:
+def delete(aws: Aws, request: Request, found: InstanceResources) -> tuple[list[PlannedResource], str]:
     """Plan the deletion. Return the parts in the order in which they are deleted, and the name of the final snapshot ("" for none)."""
     copies, users = sharing(request, found)
     parts, snapshot = [_delete_copy(each) for each in copies], ""
@@ -174,13 +174,13 @@ def delete(aws: Aws, request: Request, found: InstanceResources) -> tuple[list[P
             _refuse_deletion(aws, request, found.instance)
             snapshot = _free_snapshot(aws, request.name) if request.final_snapshot else ""
         steps = () if deleting else tuple(_delete_steps(request, found.instance, snapshot))
-        parts.append(Part(f"instance {request.name}", {"arn": found.instance["DBInstanceArn"]}, {}, steps))
+        parts.append(PlannedResource(f"instance {request.name}", {"arn": found.instance["DBInstanceArn"]}, {}, steps))
     if found.subnet_group and not users:
         step = Step(f"delete subnet group {request.name}", "rds", "delete_db_subnet_group", {"DBSubnetGroupName": request.name})
-        parts.append(Part(f"subnet group {request.name}", {"arn": found.subnet_group["DBSubnetGroupArn"]}, {}, (step,)))
+        parts.append(PlannedResource(f"subnet group {request.name}", {"arn": found.subnet_group["DBSubnetGroupArn"]}, {}, (step,)))
     for group in sorted(set(found.groups) - {fields.parameter_group(each) for each in found.others if each not in copies}):
         step = Step(f"delete parameter group {group}", "rds", "delete_db_parameter_group", {"DBParameterGroupName": group})
-        parts.append(Part(f"parameter group {group}", {"name": group}, {}, (step,)))
+        parts.append(PlannedResource(f"parameter group {group}", {"name": group}, {}, (step,)))
     return parts, snapshot
 
 
@@ -191,13 +191,13 @@ def sharing(request: Request, found: InstanceResources) -> tuple[list[dict[str, 
     return copies, [each["DBInstanceIdentifier"] for each in found.others if each not in copies and fields.subnet_group(each) == request.name]
 
 
-def _delete_copy(instance: Mapping[str, Any]) -> Part:
+def _delete_copy(instance: Mapping[str, Any]) -> PlannedResource:
     name = instance["DBInstanceIdentifier"]
     steps = () if settle.status(instance) == "deleting" else tuple(_delete_steps(Request(name), instance, ""))
-    return Part(f"instance {name}", {"arn": instance["DBInstanceArn"]}, {}, steps)
+    return PlannedResource(f"instance {name}", {"arn": instance["DBInstanceArn"]}, {}, steps)
 
 
-def replication(request: Request, instance: Mapping[str, Any] | None) -> Part:
+def replication(request: Request, instance: Mapping[str, Any] | None) -> PlannedResource:
     """Plan the copy of the automated backups in another region. Its step is for that region, and lacks the ARN of the instance."""
     assert request.replicate_backups
     region, what = request.replicate_backups["region"], f"backups of {request.name}"
@@ -205,7 +205,7 @@ def replication(request: Request, instance: Mapping[str, Any] | None) -> Part:
     ask = {"KmsKeyId": request.replicate_backups["kms_key"], "BackupRetentionPeriod": request.fields.get("backup_days", 7)}
     step = Step(f"replicate the {what} to {region}", "rds", "start_db_instance_automated_backups_replication", ask)
     notes = [f"the {what} also go to {each}; to end that: aws rds stop-db-instance-automated-backups-replication" for each in there if each != region]
-    return Part(what, {"regions": there}, {"regions": sorted({*there, region})}, () if region in there else (step,), tuple(notes))
+    return PlannedResource(what, {"regions": there}, {"regions": sorted({*there, region})}, () if region in there else (step,), tuple(notes))
 
 
 def _refuse_deletion(aws: Aws, request: Request, instance: Mapping[str, Any]) -> None:

@@ -23,8 +23,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.client import Client, content
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import ari
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Window
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import renewal_due
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import renewal_due
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.held import Held
 from cryptography.hazmat.primitives import serialization
 

@@ -25,8 +25,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.client import Client, Signer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.order import Issued, Orders
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import held, issue
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import renewal_due
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import renewal_due
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate, describe
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.held import Held
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Pair, text

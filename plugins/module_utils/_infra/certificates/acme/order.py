@@ -32,7 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.client import Client, Signer, content
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.proof import Proof, Solver
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import held, issue
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import describe
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization

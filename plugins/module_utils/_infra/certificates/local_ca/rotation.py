@@ -28,7 +28,7 @@ NEXT, PREVIOUS = "ca-next", "ca-previous"
 
 
 @dataclass(frozen=True)
-class Authorities:
+class CaSet:
     """The authority that signs, the next one and the previous one."""
 
     current: Held
@@ -41,7 +41,7 @@ class Authorities:
         return tuple(one for one in (self.current.certificate, self.next.certificate, self.previous) if one)
 
 
-def read(folder: Path) -> Authorities:
+def read(folder: Path) -> CaSet:
     """Read the authorities of a folder. Raise ``Conflict`` if the one that signs is incomplete or can't be used."""
     version = folder / stored.FIELD
     FORMAT.open(folder, version.read_text().strip() if version.exists() else None, str(folder))
@@ -53,21 +53,21 @@ def read(folder: Path) -> Authorities:
     previous = _certificate(folder / f"{PREVIOUS}.crt")
     # No client trusts an incomplete next authority yet, so create it again. If the next authority already signs, it is no longer the next one.
     waits = waiting.usable and not held.same_key(waiting.certificate, current.certificate)
-    return Authorities(current, waiting if waits else held.NOTHING, None if held.same_key(previous, current.certificate) else previous)
+    return CaSet(current, waiting if waits else held.NOTHING, None if held.same_key(previous, current.certificate) else previous)
 
 
-def advance(now: Authorities, step: str, make: Callable[[], Held]) -> Authorities:
+def advance(now: CaSet, step: str, make: Callable[[], Held]) -> CaSet:
     """Return the authorities after a step. They are the same if the step was taken before."""
     if step == "begin" and now.next.certificate is None and now.previous is None:
         return replace(now, next=make())
     if step == "switch" and now.next.certificate is not None:
-        return Authorities(now.next, previous=now.current.certificate)
+        return CaSet(now.next, previous=now.current.certificate)
     if step == "end" and now.next.certificate is not None:
         raise Conflict("the new CA does not sign yet: run the step switch first, and deploy the new certificate to every server")
     return replace(now, previous=None) if step == "end" else now
 
 
-def write(folder: Path, wanted: Authorities) -> None:
+def write(folder: Path, wanted: CaSet) -> None:
     """Write the files in an order that lets ``read`` recover from an interruption at any point."""
     assert wanted.current.key is not None
     if wanted.next.certificate and wanted.next.key:

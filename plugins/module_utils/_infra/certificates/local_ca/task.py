@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority, bundle, report
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import bundle, ca, report
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Request
 
 
 def ca_bundle(params: dict[str, Any], check_mode: bool, progress: Progress) -> bundle.Result:
@@ -17,4 +17,4 @@ def ca_bundle(params: dict[str, Any], check_mode: bool, progress: Progress) -> b
 
 
 def local_ca(params: dict[str, Any], check_mode: bool, progress: Progress) -> report.Result:
-    return authority.ensure(Request.from_params(params), check_mode=check_mode)
+    return ca.ensure(Request.from_params(params), check_mode=check_mode)

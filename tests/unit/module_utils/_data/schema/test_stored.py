@@ -12,7 +12,7 @@ from unittest import mock
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._data.schema import record
-from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Trail, foretell
+from ansible_collections.slipway.platform.plugins.module_utils._data.schema.forecast import Trail, predict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import plan
 from support import stored
 
@@ -28,7 +28,7 @@ def test_the_record_gives_the_trail_that_was_signed() -> None:
 
 def test_the_trail_foretells_the_loss() -> None:
     trail = Trail.from_json(STORED["signed"])
-    changes = foretell(trail, trail.steps[0].image, {}).changes["hello-db"]
+    changes = predict(trail, trail.steps[0].image, {}).changes["hello-db"]
     assert [change.text() for change in changes] == ["drops articles.body", "adds articles.text"]
 
 
@@ -51,5 +51,5 @@ def test_a_damaged_trail_is_refused_or_harmless() -> None:
         damaged = copy.deepcopy(STORED["signed"])
         damage(damaged, random.Random(seed))
         with suppress(InvalidInput):
-            foretold = foretell(Trail.from_json(damaged), STORED["signed"]["steps"][0]["image"], {})
+            foretold = predict(Trail.from_json(damaged), STORED["signed"]["steps"][0]["image"], {})
             assert all(change.text().isprintable() for own in foretold.changes.values() for change in own)

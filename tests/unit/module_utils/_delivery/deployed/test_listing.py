@@ -53,7 +53,7 @@ def release(team, *numbers, by=""):
         for name in NAMES if by else ():
             cosign.sign(team.registry, name, signing.push(team.registry, name, f"{name}{number}"), KEYS[by])
         team.site()
-        team.module("serving_admit", {}, settle=True)
+        team.module("deployed_admit", {}, settle=True)
 
 
 def offer(team, number, **scope):
@@ -241,7 +241,7 @@ def test_after_any_commands_the_list_has_the_kept_releases_and_no_other(team, se
         good = [each for each in history.read(team.town.client(), "hello", "hello") if each.status != history.FAILED]
         number, back = dice.randint(1, 8), str(dice.choice(good).number)
         dice.choice([lambda n, _: release(team, n), lambda n, _: offer(team, n), lambda _, revision: team.rollback(revision)])(number, back)
-        team.module("serving_admit", {}, settle=True)
+        team.module("deployed_admit", {}, settle=True)
         kept = {image for each in history.read(team.town.client(), "hello", "hello") for image in admission.images_in(each.manifests)}
         assert admitted(team) == sorted(team.numbers[image] for image in kept if "/shop@" in image)
 

@@ -72,7 +72,7 @@ class Stage:
 
     def publish(self, step="after", by="stage", scope=None, **options):
         signer = {"signer": {"name": by, "key_file": str(self.folder / f"{by}.key")}} if by else {}
-        done = actions.run("serving_publish", step=step, store=self.store, scope=self.scope | (scope or {}), **signer, **self.options, **options)
+        done = actions.run("deployed_publish", step=step, store=self.store, scope=self.scope | (scope or {}), **signer, **self.options, **options)
         self.warnings += done.get("warnings", ())
         return done
 

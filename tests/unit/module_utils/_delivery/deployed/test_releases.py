@@ -56,13 +56,13 @@ class Place:
     def choose(self, scope):
         shutil.rmtree(self.folder / "state", ignore_errors=True)
         self.warnings, items = [], list(self.world.items.values())
-        found = self.module("serving_info", store=self.store, scope=scope, services=items)
+        found = self.module("deployed_info", store=self.store, scope=scope, services=items)
         self.notes = found["notes"]
         return found, Environment(Settings(slipway_services=items), Results({}), {}, found).services
 
     def release(self, scope, services, images, imported):
         rendered = score.render(services, images=images, imported=imported, bindings=[], secrets=[])
-        self.module("serving_admit", store=self.store, scope=scope, services=services, definitions=rendered.definitions, imported=imported)
+        self.module("deployed_admit", store=self.store, scope=scope, services=services, definitions=rendered.definitions, imported=imported)
         return self.apply(rendered)
 
     def apply(self, rendered):
@@ -103,7 +103,7 @@ class Place:
         return [] if plan else [service] if service else [name for name in self.world.items if name != "mail"]
 
     def verify(self, images, by="ci", earlier=False):
-        releases = {} if earlier else {"releases": self.module("serving_attach", store=self.store, scope=self.scope, images=images)["releases"]}
+        releases = {} if earlier else {"releases": self.module("deployed_attach", store=self.store, scope=self.scope, images=images)["releases"]}
         said = {"type": "verified", "images": images, "fields": {"environment": self.name, "passed": True}}
         self.module("promotion_statement", statements=[said], signer=self.world.signer(by), ca_file=self.world.ca_file, **releases)
         return releases

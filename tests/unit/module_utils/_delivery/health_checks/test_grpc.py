@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks import replies
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.health_checks.requests import Request
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority, authority_spec
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import ca, ca_spec
 from support.serving import Handler, serving
 
 
@@ -36,7 +36,7 @@ def server(health, folder=None):
             handler = grpc.method_handlers_generic_handler("grpc.health.v1.Health", {"Check": check})
             made.add_generic_rpc_handlers([handler])
         if folder:
-            authority.ensure(authority_spec.Request(folder, (authority_spec.Leaf("web", dns=("api.localhost",)),)))
+            ca.ensure(ca_spec.Request(folder, (ca_spec.Leaf("web", dns=("api.localhost",)),)))
             pair = ((folder / "web.key").read_bytes(), (folder / "web.crt").read_bytes())
             port = made.add_secure_port("127.0.0.1:0", grpc.ssl_server_credentials([pair]))
         else:

@@ -19,7 +19,7 @@ ANSWERS: dict[str, dict[str, Any]] = {
     "promotion_ledger": {"problem": "", "warnings": ["of the ledger"]},
     "promotion_waiting": {"plans": []},
     "rollout": {"services": [{"service": "shop"}], "warnings": ["of the rollout"]},
-    "tree_info": {"committed": {"shop": {}}, "findings": [{"verdict": "not yet"}]},
+    "gitops_info": {"committed": {"shop": {}}, "findings": [{"verdict": "not yet"}]},
     "promotion_status": {"as_intended": "yes", "healthy": "yes"},
     "backup_status": {"findings": []},
     "lease": {},
@@ -47,7 +47,7 @@ def look(backups: bool = False, failing: str = "", **given: Any) -> tuple[Result
             "store_namespace": "store",
             "backups": {"a": 1} if backups else {},
         },
-        **{"results": {"release_result": {"services": {"shop": {}}}}, "aws": {"region": "r", "profile": "p"}, "commands": {"door": "./slipway prod"}},
+        **{"results": {"release_result": {"services": {"shop": {}}}}, "aws": {"region": "r", "profile": "p"}, "commands": {"cli_prefix": "./slipway prod"}},
     }
     params = dict.fromkeys(("directory", "ledger", "policy", "ca_file", "auth_file", "source", "destination", "asleep", "tree", "home"), "")
     params |= {"site": site, "services": [{"name": "shop"}, {"source": "x"}], "environments": [], "server_namespaces": []}
@@ -58,7 +58,7 @@ def look(backups: bool = False, failing: str = "", **given: Any) -> tuple[Result
 def test_each_setting_selects_its_modules() -> None:
     for tree, home, asleep, backups in product((False, True), repeat=4):
         result, asked, _ = look(backups, tree=tree, home={"host": ""} if home else None, asleep=asleep)
-        wanted = {"tree_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep}
+        wanted = {"gitops_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep}
         wanted["backup_status"] = backups
         assert set(asked) == {name for name in ANSWERS if wanted.get(name, True)}
         here = asked["promotion_status"]["environments"][0]

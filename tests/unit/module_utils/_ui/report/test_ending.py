@@ -89,7 +89,7 @@ def test_settings_to_paste_are_not_wrapped():
 
 
 def last(run):
-    return [*ending.result(run), *ending.following(run, PROD.door(), PROD.command)]
+    return [*ending.result(run), *ending.following(run, PROD.cli_prefix(), PROD.command)]
 
 
 APPROVED = {"promotion_statement": {"follows": {"playbook": "approve", "variables": {"version": "v1", "signer": "bob"}}}}

@@ -56,7 +56,7 @@ def place(folder: Path, kubeconfig: Path | str = "") -> dict[str, Any]:
 
 
 def look(where: dict[str, Any], **more: Any) -> task.Info:
-    given = {"store": where, "secrets": ITEMS, "planned": [], "service": "", "alias": None, "door": "./slipway local", "playbook": "play"}
+    given = {"store": where, "secrets": ITEMS, "planned": [], "service": "", "alias": None, "cli_prefix": "./slipway local", "playbook": "play"}
     given |= {"purpose": "set", "services": ["shop", "blog"], "namespace": "default", "unknown": ""}
     return task.own_secret_info(given | more, False, print)
 
@@ -156,7 +156,7 @@ def test_a_store_that_cannot_be_asked_gives_a_warning(tmp_path: Path) -> None:
 
 
 def test_a_file_of_the_inventory_counts_as_well(tmp_path: Path) -> None:
-    found = look(place(tmp_path), secrets=[{"name": "mongo", "file": "/absent"}, {"name": "session"}, ITEMS[1]], door="")
+    found = look(place(tmp_path), secrets=[{"name": "mongo", "file": "/absent"}, {"name": "session"}, ITEMS[1]], cli_prefix="")
     assert found.report.splitlines()[1:] == [
         "  next:  play -e service=shop -e secret=MAIL -e file=<file with the value>",
         "  next:  write the value of mongo into /absent, with mode 0600",

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.mes
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.certificate_spec import Challenge, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.ensure import Result, ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf
 from support import acme
 from support.acme import Pebble
 

@@ -17,9 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.mes
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme import due
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.certificate_spec import Challenge
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Window
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure as local_ca
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Request as Local
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure as local_ca
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Request as Local
 from support import acme
 from support.acme import Pebble
 from support.programs import runner

@@ -13,9 +13,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OwnPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import own
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Request as Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import ca
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Request as Wanted
 from support import pki
 
 
@@ -27,7 +27,7 @@ def look(path: Path) -> dict[str, ObservedCertificate]:
 def environment(tmp_path: Path) -> Path:
     """A folder with what the authority of this collection really writes."""
     folder = tmp_path / ".slipway/stage"
-    authority.ensure(Wanted(folder / "tls", tuple(Leaf(name, (f"{name}.localhost",)) for name in ("registry", "gateway"))))
+    ca.ensure(Wanted(folder / "tls", tuple(Leaf(name, (f"{name}.localhost",)) for name in ("registry", "gateway"))))
     return folder
 
 

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import files as _files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import Leaf, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Result
 from cryptography import x509
 

@@ -19,10 +19,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import config, pod_network, record, volumes
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.cluster import converge
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.flaws import NO_FILE_LIMIT, NO_PROTOCOLS, PUBLIC_TOKEN, SLOW_HALT
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.machine_flaws import FIREWALL_IS_CLOSED
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.machine_settings import FIREWALL_IS_CLOSED
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Request, Result
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.plan import record_of
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.repairs import NO_FILE_LIMIT, NO_PROTOCOLS, PUBLIC_TOKEN, SLOW_HALT
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc.provider import Provider
 from support.tree import CHECKOUT
 

@@ -1,7 +1,7 @@
 ---
 # Import this after every change of what runs, also after one that failed. It only warns, and the next run completes it.
 - name: Ensure that soaks and moving tags follow what runs
-  slipway.platform.serving_publish:
+  slipway.platform.deployed_publish:
     store: "{{ slipway.store }}"
     scope: "{{ __slipway_scope }}"
     released: "{{ release_result.services | default({}) }}"

@@ -155,15 +155,15 @@ def test_a_rejected_image_stays_with_a_warning_and_does_not_return(team, way):
 
 @pytest.mark.slow
 def test_render_writes_the_revision_that_runs_unless_it_is_rejected(team):
-    first = team.module("serving_info", {"purpose": "render"})["definitions"]
+    first = team.module("deployed_info", {"purpose": "render"})["definitions"]
     team.edit(2)
     team.site()
     team.rollback()
     team.forget()
-    assert team.module("serving_info", {"purpose": "render"})["definitions"] == first != []
+    assert team.module("deployed_info", {"purpose": "render"})["definitions"] == first != []
     team.reject("shop", 1)
     with pytest.raises(Refused, match="a rejected image gains no users"):
-        team.module("serving_admit", {"purpose": "render", "tree": str(team.folder / "tree")}, definitions=first)
+        team.module("deployed_admit", {"purpose": "render", "tree": str(team.folder / "tree")}, definitions=first)
 
 
 @pytest.mark.slow

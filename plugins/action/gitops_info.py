@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils._started import s
 class ActionModule(CoreAction):
     """A relative path begins in the folder of this run, which only Ansible knows."""
 
-    argument_spec = spec_of("tree_info")
+    argument_spec = spec_of("gitops_info")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Arrived:
-        return task.tree_info(params, check_mode, progress, started())
+        return task.gitops_info(params, check_mode, progress, started())

@@ -1,5 +1,5 @@
 ---
-# The options of the private step in tree_info.py.
+# The options of the private step in gitops_info.py.
 description:
   - Shows the committed and the running version of each service, and where a release stands that is not committed,
     pushed, fetched, applied or ready.

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: acts
+name: is_primary_host
 author: Slipway maintainers (@slipway)
 version_added: 0.1.0
-short_description: Tell whether this host acts for its environment
+short_description: Tell whether this is the primary host, which acts for its environment
 description:
   - Only for Slipway's playbooks. It may change in any release.
   - Of all hosts of the play that have the same C(slipway_environment), one acts. That is the first with a local
@@ -18,7 +18,7 @@ description:
 EXAMPLES = r"""
 - name: Leave each environment to one host
   ansible.builtin.meta: end_host
-  when: not lookup('slipway.platform.acts')
+  when: not lookup('slipway.platform.is_primary_host')
 """
 
 RETURN = r"""

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private step: note the way to an environment for the script slipway."""
+"""Private step: write the inventory's cache, with which the script slipway reaches an environment."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _OF_FILES = {"host_list", "script", "auto", "yaml", "ini", "toml", "host_group_v
 class ActionModule(CoreAction):
     """Only Ansible knows where the values come from."""
 
-    argument_spec = spec_of("door")
+    argument_spec = spec_of("inventory_cache")
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         self._variables = task_vars or {}
@@ -34,4 +34,4 @@ class ActionModule(CoreAction):
         # A wrapper of ansible-playbook may add to the one inventory and the one variable of ./slipway.
         added = any(len(context.CLIARGS.get(name) or ()) > 1 for name in ("extra_vars", "inventory"))
         known = usual and not expands and not added and not any(Path(each).is_dir() for each in folders)
-        return task.door(params, check_mode, progress, self._variables, folders if known else None)
+        return task.inventory_cache(params, check_mode, progress, self._variables, folders if known else None)

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure, renewal_due
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import PRIVATE, Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca import ensure, renewal_due
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import PRIVATE, Leaf, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate, describe, permits
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Result
 from cryptography import x509

@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private step: attach to running images the service specs that they run with."""
+"""Private step: find the images and service specs that a run must keep."""
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.serving_attach)
+ActionModule = action(task.deployed_info)

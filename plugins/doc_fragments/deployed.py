@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The options that serving_info, serving_admit and serving_attach share."""
+    """The options that deployed_info, deployed_admit and deployed_attach share."""
 
     DOCUMENTATION = r"""
 options:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The requested state of a local certificate authority: the names that it may sign for, and its certificates."""
+"""The requested state of a local CA: the names that it may sign for, and its certificates."""
 
 from __future__ import annotations
 

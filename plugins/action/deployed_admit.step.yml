@@ -1,15 +1,15 @@
 ---
-# The options of the private step in serving_admit.py.
+# The options of the private step in deployed_admit.py.
 description:
   - Fails if a rejected image would gain users, and warns about one that runs already.
   - In an environment that has received a promotion, or whose policy asks for promotions, fails if a service differs
     from the one that runs, unless the run promotes it or has a signed bypass.
   - Stores the C(score.yaml) of each admitted service, with the files that it names and its folder C(observability), for
-    C(serving_info).
+    C(deployed_info).
   - With O(admission), lists the images of the release in the ValidatingAdmissionPolicy of the namespace, and waits
     until the cluster admits them.
 check_mode: Gives the same answer, but verifies no signatures for O(admission), and stores nothing.
-extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store]
+extends_documentation_fragment: [slipway.platform.deployed, slipway.platform.store]
 options:
   definitions:
     description: Manifests of the release, rendered from O(services).

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A local certificate authority and the certificates that it signs, stored as files.
+"""A local CA and the certificates that it signs, stored as files.
 
     <folder>/ca.crt       the root that clients trust                   0644
     <folder>/ca.key       its key                                       0600
@@ -22,11 +22,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import held, issue, rotation
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import BACKDATED, Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.ca_spec import BACKDATED, Leaf, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate, describe, permits, public_key_sha256
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.held import Held
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Result, entry, text
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.rotation import Authorities
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.rotation import CaSet
 from cryptography import x509
 
 Clock = Callable[[], datetime]
@@ -53,7 +53,7 @@ def renewal_due(certificate: Certificate, now: datetime) -> bool:
     return certificate.not_after - now <= certificate.lifetime / 3
 
 
-def plan_authority(pair: Held, request: Request, now: datetime) -> tuple[str, tuple[str, ...]]:
+def plan_ca(pair: Held, request: Request, now: datetime) -> tuple[str, tuple[str, ...]]:
     """Return the reason to (re)issue the root ("" if there is none) and its name constraint, which can only be widened."""
     facts = pair.facts
     current = facts.permitted if facts else request.permitted
@@ -93,11 +93,11 @@ def plan_leaf(pair: Held, leaf: Leaf, issuer: x509.Certificate | None, now: date
 def _ensure(request: Request, now: datetime, write: bool) -> Result:
     folder = request.folder
     before = rotation.read(folder)
-    reason, permitted = plan_authority(before.current, request, now)
-    renewed = replace(before, current=_authority(before.current.key, request, permitted, now)) if reason else before
-    after = rotation.advance(renewed, request.rotation, lambda: _authority(None, request, permitted, now))
+    reason, permitted = plan_ca(before.current, request, now)
+    renewed = replace(before, current=_new_ca(before.current.key, request, permitted, now)) if reason else before
+    after = rotation.advance(renewed, request.rotation, lambda: _new_ca(None, request, permitted, now))
     if after.next.facts and after.next.facts.permitted != permitted:
-        after = replace(after, next=_authority(after.next.key, request, permitted, now))
+        after = replace(after, next=_new_ca(after.next.key, request, permitted, now))
     if write:
         rotation.write(folder, after)
     root, key = after.current.certificate, after.current.key
@@ -118,25 +118,25 @@ def _ensure(request: Request, now: datetime, write: bool) -> Result:
     return Result(str(folder / "ca.crt"), entries[0], tuple(entries[1:]), {"before": "".join(lines_before), "after": "".join(lines_after)})
 
 
-def _authority(key: issue.Key | None, request: Request, permitted: tuple[str, ...], now: datetime) -> Held:
+def _new_ca(key: issue.Key | None, request: Request, permitted: tuple[str, ...], now: datetime) -> Held:
     """Issue a root for the given key, or for a new one."""
     key = key or issue.new_key()
     common_name = f"{request.common_name} {public_key_sha256(key.public_key())[:8]}"
     return Held(issue.authority(key, common_name, permitted, now - BACKDATED, now + timedelta(days=request.days)), key)
 
 
-def _authorities(found: Authorities, fault: str = "", known: Sequence[int] | None = None) -> list[str]:
+def _authorities(found: CaSet, fault: str = "", known: Sequence[int] | None = None) -> list[str]:
     """Describe the authorities for the diff. ``known``: serial numbers of certificates that exist, if check mode invented others."""
     named = (("ca", found.current.certificate), (rotation.NEXT, found.next.certificate), (rotation.PREVIOUS, found.previous))
     made = {name: known is not None and one is not None and one.serial_number not in known for name, one in named}
     return [text(name, describe(one), fault if name == "ca" else "", made[name]) for name, one in named if one]
 
 
-def _serials(found: Authorities) -> list[int]:
+def _serials(found: CaSet) -> list[int]:
     return [one.serial_number for one in found.trusted]
 
 
-def _effect(before: Authorities, after: Authorities, step: str) -> str:
+def _effect(before: CaSet, after: CaSet, step: str) -> str:
     """Describe the effect of a rotation step; "" if it had none."""
     return _STEPS[step] if step and _serials(before) != _serials(after) else ""
 

@@ -1,5 +1,5 @@
 ---
-# The options of the private step in serving_publish.py.
+# The options of the private step in deployed_publish.py.
 description:
   - Attaches to each image the begin and the end of its time in the environment, which the gate C(soak) of the next one
     reads. Only a begin needs O(signer).
@@ -9,7 +9,7 @@ description:
   - If the registry, the cluster or the key can't be used, the step warns. It fails only before a promotion, or before
     a release with O(signer), and never before a rollback.
 check_mode: Does nothing, because its work depends on the outcome of a release.
-extends_documentation_fragment: [slipway.platform.serving, slipway.platform.signer.optional, slipway.platform.store]
+extends_documentation_fragment: [slipway.platform.deployed, slipway.platform.signer.optional, slipway.platform.store]
 options:
   step:
     description:

@@ -11,7 +11,7 @@ from contextlib import ExitStack
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.slipway.platform.plugins.plugin_utils import _habits
+from ansible_collections.slipway.platform.plugins.plugin_utils import _normalisation
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import spec_of
 from support import actions, aws, kube_api
 from support.playbooks import ansible_playbook
@@ -138,7 +138,7 @@ def test_a_forgotten_variable_leads_no_shipped_task_to_another_cluster(tmp_path,
     bare.setenv("K8S_AUTH_HOST", "http://other.invalid")
     spec = spec_of("release_info")
     options = dict.fromkeys(spec) | {"kubeconfig": str(tmp_path / "kubeconfig")}
-    with _habits.applied(spec, options, [], None, is_shipped=True) as params:
+    with _normalisation.applied(spec, options, [], None, is_shipped=True) as params:
         assert params["kubeconfig"] == options["kubeconfig"]
 
 
@@ -224,7 +224,7 @@ def with_path(spec, names, path):
 
 def test_every_path_of_a_public_module_is_found_beside_the_playbook(tmp_path):
     (tmp_path / "beside").touch()
-    files = _habits._Files([str(tmp_path)], None, ExitStack(), ".")
+    files = _normalisation._Files([str(tmp_path)], None, ExitStack(), ".")
     missed = set()
     for spec in map(spec_of, module_names()):
         for names in path_options(spec):

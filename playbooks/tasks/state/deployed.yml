@@ -1,8 +1,8 @@
 ---
 - name: Find the promoted services that this run keeps
-  slipway.platform.serving_info:
+  slipway.platform.deployed_info:
     store: "{{ slipway.store }}"
     scope: "{{ __slipway_scope }}"
     services: "{{ slipway_services }}"
-  register: __slipway_serving
+  register: __slipway_deployed
   when: __keeps_promoted | default(true)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Give every module's options the meaning that they have elsewhere in Ansible. The core gets plain paths."""
+"""Normalise every module's options to the meaning that they have elsewhere in Ansible. The core gets plain paths."""
 
 from __future__ import annotations
 

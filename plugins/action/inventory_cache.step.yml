@@ -1,5 +1,5 @@
 ---
-# The options of the private step in door.py.
+# The options of the private step in inventory_cache.py.
 description:
   - Writes the settings that C(./slipway) needs into a file, and whether they come from files alone.
     If they do, C(./slipway) keeps them until such a file changes.

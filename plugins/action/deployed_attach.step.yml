@@ -1,5 +1,5 @@
 ---
-# The options of the private step in serving_attach.py.
+# The options of the private step in deployed_attach.py.
 description:
   - A service spec is C(score.yaml), the files that it names, the folder C(observability), and the digests of the images
     that it names by tag.
@@ -8,7 +8,7 @@ description:
   - It counts only with a signed hash. For that, give C(releases) to M(slipway.platform.promotion_statement) and
     M(slipway.platform.promotion_record).
 check_mode: Attaches nothing.
-extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store]
+extends_documentation_fragment: [slipway.platform.deployed, slipway.platform.store]
 options:
   images:
     description: The images, by digest, that get their service spec. Those that do not run are skipped.
