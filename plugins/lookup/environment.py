@@ -64,6 +64,7 @@ class LookupModule(EnvironmentLookup):
             command_line = CommandLine.read(partial(self.value, variables))
             if "always" in command_line.skipped and "__tasks" in variables:
                 raise AnsibleError(_NEEDS_ALWAYS)
-            return view(self.environment(variables), command_line, os.environ, started().command, started().cli_prefix())
+            run = started()
+            return view(self.environment(variables), command_line, os.environ, run.command, run.cli_prefix())
 
         return [once("view", variables, derived)]

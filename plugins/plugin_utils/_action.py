@@ -164,7 +164,12 @@ class CoreAction(ActionBase):
         if wrong:
             return {"failed": True, "msg": printable("; ".join(wrong), lines=True)}
         is_shipped = hasattr(self._task, "get_path") and _normalisation.is_in_collection(self._task.get_path().rpartition(":")[0])
-        arguments = _normalisation.with_group_defaults(self.argument_spec, self._task.args, self._group_defaults, is_shipped)
+        arguments = _normalisation.with_group_defaults(
+            self.argument_spec,
+            self._task.args,
+            self._group_defaults,
+            is_shipped,
+        )
         self._task.args = untagged(arguments)
         checked = self._validated()
         if checked.error_messages:

@@ -137,7 +137,11 @@ def written_to_files(variables: Mapping[str, Any], arguments: Mapping[str, Any],
     def evaluate(value: Any) -> Any:
         return templar.template(value)
 
-    tracer = Tracer(variables, evaluate, lambda word: any(_normalisation.is_encrypted(folder / word) for folder in folders))
+    tracer = Tracer(
+        variables,
+        evaluate,
+        lambda word: any(_normalisation.is_encrypted(folder / word) for folder in folders),
+    )
     found = {str(each) for each in scalars(arguments.get("charts")) if _shown.ciphertext(each)}
     return sorted(found.union(*(tracer.of_variable(name).encrypted for name in _WRITTEN)))
 

@@ -135,7 +135,13 @@ def flux_sync(params: dict[str, Any], check_mode: bool, progress: Progress, star
     return sync.point(Client.open(kubeconfig), puller, read_secrets(files, puller.home, False), check_mode)
 
 
-def gitops_info(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started, clock: Clock = Clock()) -> Arrived:  # noqa: B008  # it is frozen
+def gitops_info(
+    params: dict[str, Any],
+    check_mode: bool,
+    progress: Progress,
+    started: Started,
+    clock: Clock = Clock(),  # noqa: B008  # it is frozen
+) -> Arrived:
     """Compare what is committed with what runs, until all services have arrived, one of them can't, or the time is over."""
     params = plain(params, "options")
     puller = Puller.of(params["tree"], params["environment"], "", params["namespace"])

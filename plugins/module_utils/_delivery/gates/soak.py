@@ -58,8 +58,9 @@ def gate(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> Verdi
         return verdict
     if probe_result.failure:
         return deny(GATE, NO_ANSWER, f"it does not answer in {part.verified.upstream} any more: {probe_result.failure}")
-    heard = f"whether it still answers is unknown: {probe_result.unasked}" if probe_result.unasked else "it still answers"
-    return allow(GATE, f"{verdict.reason}; {heard}")
+    unasked = probe_result.unasked
+    remark = f"whether it still answers is unknown: {unasked}" if unasked else "it still answers"
+    return allow(GATE, f"{verdict.reason}; {remark}")
 
 
 def to_ask_again(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> Fact | None:

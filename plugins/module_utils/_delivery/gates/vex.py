@@ -234,9 +234,8 @@ def _claims(statement: Mapping[str, Any], document: Mapping[str, Any], subject: 
 
 def _names(vulnerability: Any) -> frozenset[str]:
     """A flaw may also be named by the address of its advisory."""
-    spellings = (
-        [vulnerability] if isinstance(vulnerability, str) else [vulnerability["name"], vulnerability.get("@id") or "", *(vulnerability.get("aliases") or ())]
-    )
+    record = {"name": vulnerability} if isinstance(vulnerability, str) else vulnerability
+    spellings = [record["name"], record.get("@id") or "", *(record.get("aliases") or ())]
     return frozenset(identifier(name.rstrip("/").rpartition("/")[2].rpartition("=")[2]) for name in spellings if name)
 
 

@@ -78,7 +78,13 @@ class Judge:
         start = f"the signature may not count, because the policy of {self.environment} can't be read"
         return [f"{start}: {self.unreadable}"] if self.unreadable else []
 
-    def check(self, wanted: Sequence[AttestationSpec], key: Signer, now: datetime, plan: Plan | None = None) -> list[str]:
+    def check(
+        self,
+        wanted: Sequence[AttestationSpec],
+        key: Signer,
+        now: datetime,
+        plan: Plan | None = None,
+    ) -> list[str]:
         """Return warnings. Raise ``InvalidInput`` for a statement that can never count here.
 
         ``plan``: the one that approvals are for.
@@ -118,7 +124,13 @@ class Judge:
 
         return replace(one, counts=counts)
 
-    def approvers(self, wanted: Sequence[AttestationSpec], plan: Plan, connect: Connect, now: datetime) -> Quorum | None:
+    def approvers(
+        self,
+        wanted: Sequence[AttestationSpec],
+        plan: Plan,
+        connect: Connect,
+        now: datetime,
+    ) -> Quorum | None:
         """Read who has approved all images of a plan; None without such a gate in a readable policy."""
         part = self.rules.part(approvals.Approvals) if self.rules else None
         if not (self.rules and part):

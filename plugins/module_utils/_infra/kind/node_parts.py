@@ -92,7 +92,14 @@ class Workshop:
         self._cache = cache
         self._ticker = ticker
 
-    def part(self, step: str, folder: str, inputs: Mapping[str, str], text: str, build: build_cache.Build) -> CachedBuild:
+    def part(
+        self,
+        step: str,
+        folder: str,
+        inputs: Mapping[str, str],
+        text: str,
+        build: build_cache.Build,
+    ) -> CachedBuild:
         """Describe a part in ``folder`` of the cache. ``text`` is shown while it is built."""
         inputs = {**inputs, "machine": platform.machine()}
         place = build_cache.place(self._cache, folder, inputs)

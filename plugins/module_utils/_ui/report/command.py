@@ -45,7 +45,8 @@ class Command:
     def _verb(self, flags: Sequence[str]) -> str:
         """Return the verb of ./slipway if the run has the form that the script gives it. No verb takes a password."""
         playbooks, tags = list(self.options.get("args") or ()), [tag for tag in self.options.get("tags") or () if tag != "all"]
-        cli_prefix = Started(self.folder, self.folder, tuple(map(str, self.options.get("inventory") or ()))).cli_prefix()
+        inventories = tuple(map(str, self.options.get("inventory") or ()))
+        cli_prefix = Started(self.folder, self.folder, inventories).cli_prefix()
         if not cli_prefix or len(playbooks) != 1 or not playbooks[0].startswith(_OURS) or self.options.get("subset") or self.options.get("skip_tags"):
             return ""
         if (given := self._variables()) is None:

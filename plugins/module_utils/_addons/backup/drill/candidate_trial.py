@@ -227,7 +227,7 @@ class CandidateTrial:
         if in_turn:
             self.box.remove([original.pod_name for original in coming.released.services])
             unready = self._start([returning])
-        broken = self._judge_the_way_back(trials, before, {original.name for original in unready if not original.is_planned})
+        broken = self._judge_the_way_back(trials, before, {each.name for each in unready if not each.is_planned})
         for trial in (trial for trial in asked if trial.service in broken):
             seconds = trial.downtime.failing_seconds(trial.service) + start_seconds
             trial.notes.append(f"the running {trial.service} will fail until the new one serves, for {about(seconds)}")
@@ -298,7 +298,7 @@ class CandidateTrial:
         waiting: dict[str, tuple[Original, Object]] = {}
         for released in releases:
             sandbox_pod_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
-            waiting |= {original.pod_name: (original, sandbox_pod_of(original, 3 * self.seconds)) for original in released.services}
+            waiting |= {each.pod_name: (each, sandbox_pod_of(each, 3 * self.seconds)) for each in released.services}
         unready = []
         while waiting:
             try:

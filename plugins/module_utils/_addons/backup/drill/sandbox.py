@@ -71,7 +71,7 @@ class Sandbox:
             raise
 
     def _check_isolation(self, error: NotReady) -> None:
-        """Blame the pod network if the probe before a sandbox pod has failed: the advice for a crashed program can't help."""
+        """Blame the pod network if a sandbox pod's probe has failed: the advice for a crashed program can't help."""
         pod = self.client.get(POD, self.namespace, error.facts["pod"])
         if cause := isolation_failure(pod or {}):
             facts = error.facts | {"next_step": _ISOLATE}

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the sandbox pods of services for their pages, and follow their links: a copy is the one place where that is harmless."""
+"""Ask sandbox pods for their pages, and follow their links: a copy is the one place where that is harmless."""
 
 from __future__ import annotations
 
@@ -105,7 +105,8 @@ class SandboxProber:
 
     def log(self, name: str, lines: int) -> list[str]:
         original = self._original(name)
-        return self.box.client.log(self.box.namespace, original.pod_name, original.spec["containers"][0]["name"], lines=lines)
+        container = original.spec["containers"][0]["name"]
+        return self.box.client.log(self.box.namespace, original.pod_name, container, lines=lines)
 
     def _original(self, name: str) -> Original:
         return next(service for service in self.released.services if service.name == name)

@@ -203,7 +203,7 @@ def tools(live: Object) -> Original:
 
 
 def fence(original: Original) -> Object:
-    """Return the pod at which each sandbox pod tries the network policy before it starts. ``original``: from ``tools``."""
+    """Return the pod at which each sandbox pod first tries the network policy. ``original``: from ``tools``."""
     spec = original.spec | {"automountServiceAccountToken": False, "imagePullSecrets": _pulling(original), "terminationGracePeriodSeconds": 1}
     return POD.manifest(FENCE, labels={POD_LABEL: FENCE}, spec=spec)
 

@@ -113,4 +113,6 @@ def _covering(parts: Sequence[BackupTarget]) -> list[str]:
 
 def resumed(action: str, check_mode: bool) -> str:
     began = f"An earlier run began to {action}"
-    return CheckModeMessage(f"{began}; this run would finish that") if check_mode else f"{began}; this run finishes that"
+    if check_mode:
+        return CheckModeMessage(f"{began}; this run would finish that")
+    return f"{began}; this run finishes that"

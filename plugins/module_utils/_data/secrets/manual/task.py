@@ -65,7 +65,11 @@ def own_secret_info(params: dict[str, Any], check_mode: bool, progress: Progress
         lacking, warnings = set(), [f"it is unknown whether these secrets have a value: {', '.join(sorted(names))}: {error.message}"]
     return Info(
         missing=sorted(lacking),
-        report=items.report([item for item in asked if item["name"] in lacking], params["cli_prefix"], params["playbook"]),
+        report=items.report(
+            [item for item in asked if item["name"] in lacking],
+            params["cli_prefix"],
+            params["playbook"],
+        ),
         chosen={"name": chosen["name"], "title": items.title(chosen)} if chosen else {},
         deliverable=items.deliverable(params["secrets"], params["planned"], {*lacking, *([chosen.get("name", "")] if params["purpose"] == "unset" else [])}),
         warnings=warnings,

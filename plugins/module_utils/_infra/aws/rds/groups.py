@@ -47,7 +47,8 @@ def subnets(request: Request, found: InstanceResources) -> PlannedResource:
         return PlannedResource(what, {}, after, (Step(f"create {what}", "rds", "create_db_subnet_group", create),))
     before: dict[str, Any] = {"subnets": sorted(each["SubnetIdentifier"] for each in group.get("Subnets") or ()), "tags": dict(found.subnet_group_tags)}
     steps = [Step(f"set the subnets of {what}", "rds", "modify_db_subnet_group", names)] if before["subnets"] != after["subnets"] else []
-    return PlannedResource(what, before, after, (*steps, *tag_steps(what, group["DBSubnetGroupArn"], before["tags"], its_tags)))
+    tagging = tag_steps(what, group["DBSubnetGroupArn"], before["tags"], its_tags)
+    return PlannedResource(what, before, after, (*steps, *tagging))
 
 
 def parameters(aws: Aws, request: Request, found: InstanceResources) -> PlannedResource:

@@ -177,7 +177,8 @@ def delete(aws: Aws, request: Request, found: InstanceResources) -> tuple[list[P
         parts.append(PlannedResource(f"instance {request.name}", {"arn": found.instance["DBInstanceArn"]}, {}, steps))
     if found.subnet_group and not users:
         step = Step(f"delete subnet group {request.name}", "rds", "delete_db_subnet_group", {"DBSubnetGroupName": request.name})
-        parts.append(PlannedResource(f"subnet group {request.name}", {"arn": found.subnet_group["DBSubnetGroupArn"]}, {}, (step,)))
+        arn = found.subnet_group["DBSubnetGroupArn"]
+        parts.append(PlannedResource(f"subnet group {request.name}", {"arn": arn}, {}, (step,)))
     for group in sorted(set(found.groups) - {fields.parameter_group(each) for each in found.others if each not in copies}):
         step = Step(f"delete parameter group {group}", "rds", "delete_db_parameter_group", {"DBParameterGroupName": group})
         parts.append(PlannedResource(f"parameter group {group}", {"name": group}, {}, (step,)))
