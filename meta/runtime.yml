@@ -24,7 +24,6 @@ action_groups:
     - existing_vpc
     - external_dns_records
     - gateway_load_balancer_info
-    - gitops_info
     - iam_principal_info
     - iam_role
     - kms_key
@@ -53,6 +52,7 @@ action_groups:
     - flux_sync
     - gateway_info
     - gateway_load_balancer_info
+    - gitops_info
     - k8s_absent
     - k8s_apply
     - kind_certificates
