@@ -15,6 +15,6 @@
 
 - name: Attach the build provenance
   slipway.platform.promotion_statement:
-    statements: "{{ __image_attestations }}"
+    statements: "{{ __image_attested }}"
     <<: *signing
   when: __image_built.to_sign | length > 0

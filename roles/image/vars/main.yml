@@ -8,7 +8,7 @@ __image_registry:
 # The tests of a service are no build input: they are attached as a statement after the build.
 __image_sources: "{{ image_services | map('dict2items') | map('rejectattr', 'key', 'equalto', 'tests') | map('items2dict') | list }}"
 __image_tests: "{{ image_services | selectattr('tests', 'defined') | selectattr('tests') | items2dict(key_name='name', value_name='tests') }}"
-__image_attestations: "{{ lookup('slipway.platform.template', 'attestations.yml.j2') | from_yaml }}"
+__image_attested: "{{ lookup('slipway.platform.template', 'attestations.yml.j2') | from_yaml }}"
 
 # psycopg and most other binary wheels need the C library, zlib and OpenSSL, which are installed with the standard library.
 __image_bases_of_python:
