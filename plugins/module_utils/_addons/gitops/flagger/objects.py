@@ -65,7 +65,7 @@ def carry(manifests: Sequence[Object], services: Mapping[str, Mapping[str, Any]]
     kinds = {manifest["kind"] for manifest in found}
     if "MetricTemplate" in kinds and place.metrics_login:
         warnings.append(f"Flagger needs a login of its own for your Prometheus: create the Secret {LOGIN} beside the services (docs/deliver/gitops.md)")
-    return Carried([*found, *(_admissions(place) if CANARY.kind in kinds else ())], left, warnings, lost, notes)
+    return Carried([*found, *(_network_policies(place) if CANARY.kind in kinds else ())], left, warnings, lost, notes)
 
 
 @dataclass(frozen=True)
@@ -298,7 +298,7 @@ class _Service:
         }
 
 
-def _admissions(place: FlaggerSettings) -> Iterator[Object]:
+def _network_policies(place: FlaggerSettings) -> Iterator[Object]:
     """Admit Flagger to the metrics and to the load tester, in those namespaces that Slipway has closed."""
     metrics = {NAME: "metrics", COMPONENT: "observability"}
     flagger = {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: place.namespace}}}
