@@ -15,9 +15,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.fold
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.leftovers import as_a_host
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import mark
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.rendered import NAMESPACE, Rendered
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.credentials import is_credential
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_readers
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.credentials import is_credential, without_replaced
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import VARIABLE
 
@@ -157,24 +158,19 @@ def environment(container: Mapping[str, Any], rendered: Rendered, file: str) -> 
     return valid, {name: origins[name] for name in valid if origins[name]}
 
 
-def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> None:
+def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found], setting: Setting) -> None:
     """Set the variables that led to a bundled server or hold a secret. All others stay in the team's files."""
-    own: _Origins = {}
-    of_other_images: _Origins = {}
     written: list[str] = []
     for workload in reversed(workloads):
         for container in pods.containers(pods.spec(workload)):
             given, origins = environment(container, rendered, workload.file)
             draft.given |= given if rendered.runs_ours(container) else {}
-            (own if rendered.runs_ours(container) else of_other_images).update(origins)
             written += [name for name in given if name not in origins and is_credential(name, given[name])]
     for name, value in draft.given.items():
         draft.project.hidden.learn(name, value)
     draft.variables |= connections.replaced(draft, draft.given)
-    # All variables from one key of a Secret get one value, so each key needs a single name.
-    further = {origin: name for name, origin in of_other_images.items() if origin not in own.values()}
-    unset = [name for name in (*own, *written, *further.values()) if name not in draft.variables]
-    draft.variables |= {name: draft.secret(name) for name in unset}
+    draft.variables |= {name: draft.secret(name) for name in written if name not in draft.variables}
+    _set_secrets(draft, rendered, workloads, setting)
     connections.complete(draft, draft.given)
     own_hosts = tuple(f"{service.name}." for service in rendered.of_kind("Service"))
     for name, value in draft.given.items():
@@ -182,6 +178,18 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
         is_of_the_files = host.startswith(own_hosts) and ".svc" in host
         if name not in draft.variables and host and not is_of_the_files:
             variables.address(draft, name, value)
+
+
+def _set_secrets(draft: Draft, rendered: Rendered, workloads: Sequence[Found], setting: Setting) -> None:
+    """Give each key of a Secret a variable. In the service's image, a replaced server's address stays one."""
+    settings = rendered.of_kind("ConfigMap", "Secret")
+    objects = without_replaced([*workloads, *settings], setting, draft.variables)
+    readers = secret_readers.find(objects[: len(workloads)], objects, setting, draft.variables)
+    replaced = {name: value for name, value in draft.variables.items() if name not in draft.own}
+    for request, name in readers.sources.items():
+        if name not in draft.variables and VARIABLE.fullmatch(name):
+            address = replaced.get(request.name) if rendered.runs_ours(request.container) else None
+            draft.variables[Word(name, request.workload.file)] = address or draft.secret(name)
 
 
 def _uses_of_secrets(workloads: Sequence[Found]) -> dict[str, str]:
@@ -204,6 +212,7 @@ def ask_about_secrets(draft: Draft, rendered: Rendered, workloads: Sequence[Foun
     listed = [f"{', '.join(draft.own)} came from a Secret, so you set each anew"] if draft.own else []
     if lost:
         way = "list each variable under metadata.slipway.secrets, and each file under `files` in the container"
+        way += "; name a Secret's keys under manifests.secretKeys, so that only its readers get them" if unknown else ""
         text = f"Does {draft.name} need more from its Secrets than score.yaml gives it?"
         draft.question(Topic.KEYS, text, "; ".join([*lost, *listed]), Answer("No"), Answer("Yes", do=way))
     return list(uses)

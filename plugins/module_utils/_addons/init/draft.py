@@ -202,6 +202,8 @@ class Draft:
         key = (wanted, declaration["type"])
         if key not in self._names:
             name = label(wanted, 60 if declaration["type"] == "secret" else 20)
+            if len(f"{self.name}-{name}") > 63:  # the name of its Secret, perhaps with a number at its end
+                name = label(wanted, 59 - len(self.name))
             free = (f"{name}-{number}" if number > 1 else name for number in range(1, len(self.resources) + 3))
             self._names[key] = next(each for each in free if each not in (*self.resources, *_OURS))
             self.resources[self._names[key]] = declaration

@@ -135,7 +135,7 @@ def _objects(draft: Draft, found: Rendered) -> None:
     workloads = [each for each in found.of_kind(*pods.WORKLOADS) if each.title not in {one.title for one in omitted}]
     kept = _kept(draft, found, workloads)
     omitted += [each for each in workloads if each not in kept]
-    bundled.connect(draft, found, kept)
+    bundled.connect(draft, found, kept, replace(_setting(draft), omit=("Secret",)))
     secrets = bundled.ask_about_secrets(draft, found, kept)
     ingresses.describe(draft, found)
     accounts = {str(pods.spec(each).get("serviceAccountName", "default")) for each in kept}

@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import detector
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, path_text
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import omissions, pods, secret_keys
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
@@ -25,9 +25,11 @@ _IN_COMMAND = "write $(NAME) in its place, and list NAME under `metadata.slipway
 _CAUSE = "looks like a credential, and would be stored in the registry"
 _OF_SETTINGS = ("data", "binaryData", "annotations")
 """The keys of these maps are the team's own. Any other key is a field of Kubernetes, and none holds a credential."""
+_Keys = dict[tuple[str, object], str]
+"""A key for each variable and value, so that two credentials with one name stay two."""
 
 
-def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
+def in_objects(found: Sequence[Found], setting: Setting) -> Iterator[Finding]:
     containers = [container for each in found for container in pods.containers(pods.spec(each))]
     for each in found:
         suspects = dict(_suspects(each.body, ()))
@@ -37,7 +39,10 @@ def in_objects(found: Sequence[Found]) -> Iterator[Finding]:
                 suspects["data", key] = "" if key in names else names[0]
         for path, name in suspects.items():
             place = f"{path_text(path)} ({name})" if name else path_text(path)
-            yield each.refusal(place, _CAUSE, _advice(each, path))
+            of_entry = _variables_from(containers, each.name, str(path[-1])) if each.kind == "ConfigMap" else ()
+            variables = dict.fromkeys(variable for _, variable in of_entry) or filter(None, [name])
+            ways = "; ".join(secret_keys.how_to_set(variable, setting) for variable in variables)
+            yield each.refusal(place, _CAUSE, _advice(each, path, ways or _AS_VARIABLE))
 
 
 def in_files(texts: Mapping[str, str]) -> Iterator[Finding]:
@@ -47,32 +52,42 @@ def in_files(texts: Mapping[str, str]) -> Iterator[Finding]:
             yield Finding("", "", f"a value in the file for {target} {_CAUSE}", _AS_SECRET)
 
 
-def _advice(found: Found, path: KeyPath) -> str:
+def _advice(found: Found, path: KeyPath, as_variable: str) -> str:
     if found.kind == "ConfigMap":
         as_files = f"If it is mounted, {found.omission}, and list its files under `files`; for this one, {_AS_SECRET}"
-        return f"{_AS_VARIABLE}. {as_files}"
+        return f"{as_variable}. {as_files}"
     if path[-1] in ("command", "args"):
         return _IN_COMMAND
     if path[-1] == "value":
-        return (_AS_VARIABLE if path[-3] == "env" else "remove it") + omissions.offer(found, path[:-1])
+        return (as_variable if path[-3] == "env" else "remove it") + omissions.offer(found, path[:-1])
     return "remove it" + omissions.offer(found, path)
 
 
 def without_replaced(found: Sequence[Found], setting: Setting, variables: Collection[str]) -> list[Found]:
     """Remove each credential whose variables score.yaml sets. Its readers get those variables."""
     copies = [replace(each, body=copy.deepcopy(each.body)) for each in found]
-    specs = [pods.spec(each) for each in copies if not setting.omits(each.kind, each.name)]
-    for container in (container for spec in specs for container in pods.containers(spec)):
+    workloads = [each for each in copies if not setting.omits(each.kind, each.name)]
+    specs = list(map(pods.spec, workloads))
+    keys: _Keys = {}
+    for workload, container in ((each, one) for each in workloads for one in pods.containers(pods.spec(each))):
         for entry in items(container, "env"):
-            if str(entry.get("name")) in variables and is_credential(entry["name"], entry.get("value")):
-                _supply(container, entry["name"])
+            name, value = str(entry.get("name")), entry.get("value")
+            if name in variables and is_credential(name, value):
+                key = keys.setdefault((name, value), f"{name}_OF_{workload.name}_{container.get('name')}")
+                _supply(container, name, key)
     for config_map in (each for each in copies if each.kind == "ConfigMap"):
         for key in below(config_map.body, "data"):
-            _take_out(config_map, key, specs, variables)
+            _take_out(config_map, key, specs, variables, keys)
     return copies
 
 
-def _take_out(config_map: Found, key: str, specs: Sequence[Mapping[str, Any]], variables: Collection[str]) -> None:
+def _take_out(
+    config_map: Found,
+    key: str,
+    specs: Sequence[Mapping[str, Any]],
+    variables: Collection[str],
+    keys: _Keys,
+) -> None:
     """Empty an entry with a credential, unless a pod reads it as a file, or as a variable that score.yaml lacks."""
     containers = [container for spec in specs for container in pods.containers(spec)]
     takers = list(_variables_from(containers, config_map.name, key))
@@ -81,9 +96,11 @@ def _take_out(config_map: Found, key: str, specs: Sequence[Mapping[str, Any]], v
     names = {name for _, name in takers}
     is_replaced = len(takers) == len(readers) and all(name in variables for name in names)
     if is_replaced and any(is_credential(name, config_map.body["data"][key]) for name in (key, *names)):
-        config_map.body["data"][key] = ""
+        value, config_map.body["data"][key] = config_map.body["data"][key], ""
         for container, name in takers:
-            _supply(container, name)
+            written = [each for each in items(container, "env") if each.get("name") == name]
+            if all(below(each, "valueFrom", "configMapKeyRef") for each in written):  # or `env` overrides the entry
+                _supply(container, name, keys.setdefault((name, value), f"{name}_OF_{config_map.name}"))
 
 
 def _variables_from(
@@ -102,9 +119,9 @@ def _variables_from(
                 yield container, str(variable.get("name"))
 
 
-def _supply(container: Any, name: str) -> None:
+def _supply(container: Any, name: str, key: str) -> None:
     """A container with any image gets those variables of score.yaml that it takes from a Secret."""
-    entry = {"name": name, "valueFrom": {"secretKeyRef": {"name": pods.OF_SCORE, "key": name}}}
+    entry = {"name": name, "valueFrom": {"secretKeyRef": {"name": pods.OF_SCORE, "key": key}}}
     entries = items(container, "env")
     if any(each.get("name") == name for each in entries):
         container["env"] = [entry if each.get("name") == name else each for each in entries]

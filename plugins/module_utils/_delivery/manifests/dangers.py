@@ -19,3 +19,5 @@ MISSING_PAUSE = Danger(
     "containers, per service",
     "A hook `preStop` replaces the pause before SIGTERM, so the load balancer loses requests in each release.",
 )
+LACKING_SECRET = "lacking_secret"
+"""A container would go without a secret. No waiver lifts this, since score.yaml can say what it needs."""

@@ -119,7 +119,9 @@ def _pull(file: str, chart: Mapping[str, str], folder: Path, _log: Path) -> None
     done = command.run(argv, deadline=_FETCH_SECONDS, cwd=folder, check=False)
     if done.status:
         message = f"can't be fetched from {repository}: {programs.reason(done.stderr)}"
-        raise Refused(Finding(file, f"dependency {name}", message, f"let this machine reach it, or {_COMMIT}"))
+        login = f" (for a login, run `helm registry login {repository.split('/')[2]}`)" if is_oci else ""
+        hint = f"let this machine reach it{login}, with its CA in SSL_CERT_FILE; or {_COMMIT}"
+        raise Refused(Finding(file, f"dependency {name}", message, hint))
 
 
 def _check_versions(contents: Contents, chart: str) -> None:

@@ -19,6 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
     parts,
     pods,
     rendering,
+    secret_keys,
+    secret_readers,
     selection,
     stored_objects,
 )
@@ -60,8 +62,9 @@ def load(setting: Setting, folder: Path, namespace: str, declared: Declared) -> 
 
 
 def described(setting: Setting, folder: Path, declared: Declared) -> dict[str, bytes]:
-    """Return the files that a service spec has for the manifests, by name. Raise ``InvalidInput`` for a credential.
+    """Return the files that a service spec has for the manifests, by name.
 
+    Raise ``InvalidInput`` for a credential or a missing secret, since nothing searches a stored spec for these.
     A service spec that is unpacked in the folder stays as it is, since its hash is signed.
     """
     if (content := stored_objects.content_in(folder)) is not None:
@@ -73,9 +76,11 @@ def described(setting: Setting, folder: Path, declared: Declared) -> dict[str, b
     variants = {}
     for name, source in setting.sources.items():
         rendered = _rendered(tree, source, setting, NAMESPACE, declared)
-        variants[name] = stored_objects.chosen(rendered, _selected(rendered, setting, declared))
-        if finding := next(credentials.in_objects(variants[name]), None):
-            raise Refused(finding)
+        selected = _selected(rendered, setting, declared)
+        variants[name] = stored_objects.chosen(rendered, selected)
+        findings = [*credentials.in_objects(variants[name], setting), *_of_secrets(rendered, selected, setting)]
+        if refusals := [each for each in findings if each.refuses or each.danger]:
+            raise Refused(*refusals)
     return {stored_objects.FILE: stored_objects.encode(variants)}
 
 
@@ -93,7 +98,15 @@ def _rendered(tree: Tree, source: Source, setting: Setting, namespace: str, decl
     again, _ = omissions.applied(rendered.again, setting.omit)
     objects = credentials.without_replaced(objects, setting, declared.variables)
     again = credentials.without_replaced(again, setting, declared.variables)
-    return replace(rendered, objects=objects, again=again, omitted=frozenset(omitted))
+    omitted |= {name for each in objects for name in _referred(each)}
+    undelivered = _reserve_secrets(objects, setting, declared)
+    _reserve_secrets(again, setting, declared)
+    return replace(rendered, objects=objects, again=again, omitted=frozenset(omitted), undelivered=undelivered)
+
+
+def _reserve_secrets(objects: Sequence[Found], setting: Setting, declared: Declared) -> list[Finding]:
+    workloads = selection.with_pods(objects, setting, declared.helm_tests)
+    return secret_readers.reserve(workloads, objects, setting, declared.variables)
 
 
 def _tried(tree: Tree, source: Source, setting: Setting, namespace: str, declared: Declared) -> Rendering | Refused:
@@ -126,10 +139,24 @@ def _judged(
             variants |= {name: assigned} if assigned else {}
             findings = [*selected.findings, *faults, *_of_installation(rendered, selected, setting)]
             findings += addresses.check(selected, setting, declared, namespace) if assigned else []
-            findings += () if is_stored else credentials.in_objects(stored_objects.chosen(rendered, selected))
+            findings += () if is_stored else credentials.in_objects(stored_objects.chosen(rendered, selected), setting)
+            findings += () if is_stored else _of_secrets(rendered, selected, setting)
         for finding in dict.fromkeys(findings):
             seen.setdefault(finding, []).append(name)
-    return Loaded(variants, [_with_variants(finding, names) for finding, names in seen.items()])
+    return Loaded(_with_reserved(variants), [_with_variants(finding, names) for finding, names in seen.items()])
+
+
+def _of_secrets(rendered: Rendering, selected: Selection, setting: Setting) -> list[Finding]:
+    workloads = [*selected.kept, *selected.tests]
+    reserved = secret_keys.reserved_in(workloads, (), setting)
+    unknown = [finding for each in workloads for finding in secret_keys.unknown(each, setting, reserved)]
+    return [*rendered.undelivered, *unknown]
+
+
+def _with_reserved(variants: Mapping[str, Parts]) -> dict[str, Parts]:
+    every = [workload for each in variants.values() for workload in each.with_pods]
+    reserved = {name: secret_keys.reserved_in(each.with_pods, every, each.setting) for name, each in variants.items()}
+    return {name: replace(each, reserved=reserved[name]) for name, each in variants.items()}
 
 
 def _of_installation(rendered: Rendering, selected: Selection, setting: Setting) -> Iterator[Finding]:

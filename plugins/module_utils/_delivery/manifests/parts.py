@@ -61,6 +61,7 @@ class Parts:
     service_names: Sequence[str] = ()
     services: Sequence[Found] = ()
     keys: secret_keys.Keys = field(default_factory=dict)
+    reserved: secret_keys.Reserved = field(default_factory=secret_keys.Reserved)
 
     @property
     def main(self) -> Found:

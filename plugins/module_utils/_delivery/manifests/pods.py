@@ -21,6 +21,8 @@ LASTING = ("Deployment", "StatefulSet")
 WORKLOADS = (*LASTING, "CronJob", "Job")
 OF_SCORE = "score.yaml"
 """The name of a Secret that stands for the variables and files of score.yaml."""
+RESERVED = "reserved.score.yaml"
+"""The same, for those that only the containers get that refer to them."""
 # Controllers set or obey these, for example to take a pod out of the mesh.
 _OF_CONTROLLERS = re.compile(r"pod-template-hash|controller-(uid|revision-hash)|job-name|(.*\.)?istio\.io/.*")
 _RESERVED = re.compile(r"(.*\.)?(slipway\.platform|k8s\.io|kubernetes\.io|fluxcd\.io|argoproj\.io)/.*")
@@ -34,13 +36,12 @@ _OF_PEOPLE = (
 
 @dataclass(frozen=True)
 class Supply:
-    """The names to which a pod may refer. ``variables``: those that score.yaml sets. ``keys``: see secret_keys.py."""
+    """The names to which a pod may refer. ``variables``: those that score.yaml sets."""
 
     config_maps: Collection[str]
     claims: Collection[str]
     accounts: Collection[str]
     variables: Collection[str]
-    keys: Mapping[tuple[str, str], str]
 
 
 def template_path(found: Found) -> tuple[str, ...]:
@@ -54,6 +55,11 @@ def template(found: Found) -> Mapping[str, Any]:
 
 def spec(found: Found) -> Mapping[str, Any]:
     return below(template(found), "spec")
+
+
+def of_any(found: Found) -> Mapping[str, Any]:
+    """Return the pod of a workload, or of a Helm test, which may be a bare one."""
+    return below(found.body, "spec") if found.kind == "Pod" else spec(found)
 
 
 def containers(pod: Mapping[str, Any]) -> list[Mapping[str, Any]]:
@@ -167,7 +173,6 @@ def check(found: Found, setting: Setting, supply: Supply) -> Iterator[Finding]:
     for container in containers(spec(found)):
         yield from _image(found, container, setting)
         yield from _amounts(found, container)
-        yield from _secret_variables(found, container, setting, supply)
         yield from _plain_variables(found, container, setting, supply)
 
 
@@ -206,29 +211,19 @@ def _references(found: Found, supply: Supply) -> Iterator[Finding]:
             yield found.refusal("", f"runs as the ServiceAccount {name}, which the files lack", hint)
 
 
+def how_to_name_keys(secret: str) -> str:
+    return f'write `secretKeys: {{"{secret}": [KEY, ...]}}` below `manifests` in score.yaml'
+
+
 def _secrets(found: Found, setting: Setting) -> Iterator[Finding]:
     for field, name in secret_names(spec(found)):
-        if name != OF_SCORE and not setting.omits("Secret", name):
+        if name not in (OF_SCORE, RESERVED) and not setting.omits("Secret", name):
             instead = "set its values with `metadata.slipway.secrets`, `variables` or `files` in score.yaml"
             instead = "Slipway adds that of the environment's registry" if field == "imagePullSecrets" else instead
             hint = f"{instead}. Add Secret/{name} to `omit`, which removes this reference"
+            if field.startswith("container "):
+                hint += f". If the files lack its keys, {how_to_name_keys(name)}"
             yield found.refusal(field, f"uses the Secret {name}, which nobody delivers", hint)
-
-
-def _secret_variables(
-    found: Found,
-    container: Mapping[str, Any],
-    setting: Setting,
-    supply: Supply,
-) -> Iterator[Finding]:
-    for variable in items(container, "env"):
-        secret, name = below(variable, "valueFrom", "secretKeyRef"), str(variable.get("name"))
-        is_replaced = name in supply.variables or entry_of(variable) in supply.keys
-        is_dispensable = secret.get("optional") is True and setting.omits("Secret", str(secret.get("name")))
-        if secret and not (is_replaced or is_dispensable):
-            hint = f"list {name} under `metadata.slipway.secrets` in score.yaml, or set it under `variables` there"
-            message = f"takes {name} from the Secret {secret.get('name')}, which nobody delivers"
-            yield found.refusal(f"container {container.get('name')}", message, hint)
 
 
 def _plain_variables(found: Found, container: Mapping[str, Any], setting: Setting, supply: Supply) -> Iterator[Finding]:

@@ -28,7 +28,8 @@ class Rendering:
     """``again``: the objects of a second rendering, which must be the same.
 
     ``at_install``: those that a chart has only, or differently, when it is installed.
-    ``omitted``: the entries of `omit` that have removed a field. ``by_revision``: see ``helm.Outputs``.
+    ``omitted``: the entries of `omit` that have removed a field or a reference.
+    ``by_revision``: see ``helm.Outputs``. ``undelivered``: the secrets that pods ask for in vain.
     """
 
     objects: list[Found]
@@ -37,6 +38,7 @@ class Rendering:
     at_install: tuple[Found, ...] = ()
     omitted: frozenset[str] = frozenset()
     by_revision: Sequence[str] = ()
+    undelivered: Sequence[Finding] = ()
 
 
 def render(tree: Tree, source: Source, release: str, namespace: str, with_tests: bool = False) -> Rendering:

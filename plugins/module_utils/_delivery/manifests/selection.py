@@ -75,9 +75,16 @@ def select(
     findings += faults
     supply = _supply(found, kept, setting, variables)
     for workload in (each for each in kept if each.kind in pods.WORKLOADS):
-        findings += [*pods.check(workload, setting, supply), *secret_keys.missing(workload, setting, supply)]
+        findings += pods.check(workload, setting, supply)
     tests, faults = _tests(rendering.objects, setting, supply) if with_tests else ([], [])
-    return Selection(kept, sound, others, [*findings, *faults], tests, supply.keys)
+    return Selection(kept, sound, others, [*findings, *faults], tests, secret_keys.supplied(kept, setting, variables))
+
+
+def with_pods(objects: Sequence[Found], setting: Setting, with_tests: bool) -> list[Found]:
+    """Return the workloads and Helm tests that are neither omitted nor refused for their kind."""
+    named = [each for each in objects if not setting.omits(each.kind, each.name)]
+    tests = [each for each in named if with_tests and each.kind in _TESTS and _is_test(each)]
+    return [*(each for each in named if each.kind in pods.WORKLOADS and _is_known(each, setting)), *tests]
 
 
 def main_candidates(kept: Sequence[Found], found: Sequence[Found], setting: Setting) -> list[Found]:
@@ -288,5 +295,4 @@ def _supply(found: Sequence[Found], kept: Sequence[Found], setting: Setting, var
         claims={each.name for each in kept if each.kind == "PersistentVolumeClaim"},
         accounts={*accounts, "default", setting.service},
         variables=variables,
-        keys=secret_keys.supplied(kept, setting, variables),
     )

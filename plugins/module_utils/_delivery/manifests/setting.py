@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any
 
@@ -41,6 +41,18 @@ _OMITTED = text(
     "a kind or an object, perhaps with a field, for example Secret/db or Deployment/shop spec.replicas",
     pattern=r"^[A-Z][A-Za-z0-9]*(/[^/\s]+)?( \S+)?$",
 )
+LISTED_SECRET = r"^[A-Za-z](?:[A-Za-z0-9_]*[A-Za-z0-9])?$"
+"""The names that ``metadata.slipway.secrets`` takes."""
+_KEYS: Schema = {
+    "type": "array",
+    "items": text("a key of that Secret, for example MYSQL_PASSWORD", pattern=r"^[-._A-Za-z0-9]+$"),
+    "x-expected": "a list of keys, for example [MYSQL_PASSWORD], or []",
+}
+_SHARED: Schema = {
+    "type": "array",
+    "items": text("the name of a variable, or the path of a file", minLength=1),
+    "x-expected": "a list of variables and files, for example [MYSQL_PASSWORD]",
+}
 SCHEMA = mapping(
     {
         **_SOURCE,
@@ -51,6 +63,8 @@ SCHEMA = mapping(
         "main": text("the name of a Deployment", minLength=1),
         "release": text("the name of Helm's release", pattern=r"^[a-z0-9]([a-z0-9-]{0,51}[a-z0-9])?$"),
         "omit": {"type": "array", "items": _OMITTED, "x-expected": "a list, for example [Ingress, Secret/db]"},
+        "secretKeys": named(_KEYS, r"^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$", "the name of a Secret"),
+        "sharedSecrets": _SHARED,
         "variants": named(mapping(_SOURCE, minProperties=1), maxProperties=20),
     },
     ("image",),
@@ -76,7 +90,8 @@ class Source:
 class Setting:
     """``sources``: by the name of the variant; "" is that of an environment that names none.
 
-    ``secrets``: the variables that score.yaml lists as such.
+    ``secrets``: the variables that score.yaml lists as such. ``shared``: those variables and files that each
+    container with the service's image gets. ``secret_keys``: the keys of Secrets that the files do not show.
     """
 
     service: str
@@ -86,6 +101,8 @@ class Setting:
     release: str
     omit: tuple[str, ...]
     secrets: tuple[str, ...] = ()
+    shared: tuple[str, ...] = ()
+    secret_keys: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def omits(self, kind: str, name: str) -> bool:
         return kind in self.omit or f"{kind}/{name}" in self.omit
@@ -107,6 +124,8 @@ def read(metadata: Mapping[str, Any]) -> Setting | None:
         image=written["image"],
         main=written.get("main", ""),
         secrets=tuple(metadata["slipway"].get("secrets", ())),
+        shared=tuple(written.get("sharedSecrets", ())),
+        secret_keys=written.get("secretKeys", {}),
         release=written.get("release", metadata["name"]),
         omit=tuple(written.get("omit", ())),
     )

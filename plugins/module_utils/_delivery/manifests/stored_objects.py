@@ -17,7 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.selection import Selection
 
 FILE = ".slipway-objects.json"
-FORMAT = stored.Format("rendered objects")
+FORMAT = stored.Format("rendered objects", (dict,))
+"""Version 2 may reserve secrets for some containers, which a reader of version 1 would give to all."""
 Variants = Mapping[str, Sequence[Found]]
 
 

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writ
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, pods, secret_keys
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Parts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adoption, configuration, disk, pod
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_secrets, adoption, configuration, disk, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import literal
@@ -164,7 +164,9 @@ def _container(context: Context, written: Manifest, config: Configuration, secre
     is_program = written["name"] == pods.leading(owner, found.setting)["name"]
     if is_program and owner is not found.migration and owner not in found.tests:
         source = replace(source, requests=context.workload.main.requests, limits=context.workload.main.limits)
+    asked = secret_keys.reserved_by(written, pods.spec(owner))
     instead = _instead_of_secrets(context, source, written, config, secrets)
+    config = adopted_secrets.narrowed(context, config, found.reserved, asked)
     ours = pod.container(context, source, config if is_own else instead)
     mounts = [each for each in written.get("volumeMounts", ()) if each["name"] not in secrets]
     sources = [each for each in written.get("envFrom", ()) if "secretRef" not in each]
@@ -192,6 +194,8 @@ def _instead_of_secrets(
     in_score = context.others[context.name].main
     values = {**in_score.variables, **{name: literal(value) for name, value in context.service.variables.items()}}
     names = secret_keys.of_container(written, in_score.variables, parts_of(context).keys)
+    withheld = parts_of(context).reserved.variables - secret_keys.reserved_by(written, {}).variables
+    names = {own: name for own, name in names.items() if name not in withheld}
     chosen = configuration.of_chosen(context, replace(source, variables={own: values[names[own]] for own in names}))
     folders = [each["mountPath"] for each in written.get("volumeMounts", ()) if each["name"] in secrets]
     files = {file.target for file in in_score.files if any(map(PurePosixPath(file.target).is_relative_to, folders))}
@@ -230,7 +234,12 @@ def _without_secrets(written: Mapping[str, Any]) -> list[Manifest]:
 
 def _variables(context: Context, written: Manifest, config: Configuration, instead: Configuration) -> list[Manifest]:
     """The variables of score.yaml and the inventory replace the team's, and these replace Slipway's own."""
-    chosen = {*context.workload.main.variables, *context.service.variables}
+    entries = {each["name"]: pods.entry_of(each) or ("", "") for each in written.get("env", ())}
+    apart = {name for name, (secret, key) in entries.items() if secret == pods.RESERVED and key != name}
+    apart -= context.service.variables.keys()
+    in_score = context.workload.main.variables
+    config = replace(config, env=adopted_secrets.without(config.env, apart, in_score))
+    chosen = {*in_score, *context.service.variables} - apart
     chosen |= {BINDING_VARIABLE} & {each["name"] for each in config.env}
     taken = chosen | {each["name"] for each in config.env}
     theirs = [each for each in instead.env if each["name"] not in taken]

@@ -333,7 +333,7 @@ SLIPWAY = mapping(
         },
         "secrets": {
             "type": "array",
-            "items": text("the name of a variable, for example STRIPE_KEY", pattern=r"^[A-Za-z](?:[A-Za-z0-9_]*[A-Za-z0-9])?$"),
+            "items": text("the name of a variable, for example STRIPE_KEY", pattern=manifests_key.LISTED_SECRET),
             "x-expected": "a list of names without their values, for example [STRIPE_KEY]",
         },
         "envFile": {"if": {"type": "array"}, "then": {"items": _ENV_FILE}, "else": _ENV_FILE},

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD, LACKING_SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     acceptance,
     adoption,
@@ -222,6 +222,8 @@ def _about_files(context: Context) -> list[str]:
 
 
 def _with_danger(context: Context, warning: Problem) -> str:
+    if warning.danger == LACKING_SECRET:
+        return dangers.Dangerous(warning)
     danger = next((each for each in declaration.IN_SCORE if each.name == warning.danger), None)
     if danger is None or (danger is DROPPED_GUARD and not context.routes):
         return str(warning)

@@ -11,7 +11,8 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import questions
 from support.application import DOCKERFILE, Application
-from support.own_manifests import IMAGE, MARKET, check, deployment, repository, thing
+from support.own_manifests import IMAGE, MARKET, check, deployment, render, repository, thing
+from support.secret_readers import assert_kept_apart, generated
 from support.team_objects import ingress, service, text
 
 NGINX = "nginx.ingress.kubernetes.io"
@@ -404,3 +405,17 @@ def test_the_overlay_of_production_is_the_usual_one(tmp_path):
     files |= {f"k8s/{name}/kustomization.yaml": "resources: [../base]\n" for name in ("dev", "production")}
     written = key(init(tmp_path, files=files).score())
     assert (written["kustomize"], list(written["variants"])) == ("k8s/production", ["dev", "production"])
+
+
+@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(each, marks=pytest.mark.slow) for each in range(2, 24))])
+def test_each_container_gets_its_secrets_and_no_others(tmp_path, seed):
+    objects = generated(random.Random(seed))
+    app = init(tmp_path, *objects)
+    assert_kept_apart(objects, render({"source": str(app.project / "shop")}).definitions, complete=True)
+
+
+def test_long_names_with_dots_become_secrets_that_the_first_check_takes(tmp_path):
+    start = "spring.security.oauth2.client.registration.google.client"
+    variables = [{"name": f"{start}.{end}", "value": "xK3vQ9mZ2rT7wB5n"} for end in ("secret", "password")]
+    score = init(tmp_path, deployment(container={"env": variables}), service()).score()
+    assert len(set(score["containers"]["app"]["variables"].values())) == 2

@@ -156,7 +156,8 @@ def test_a_shared_secret_without_keys_stands_for_the_listed_secrets(tmp_path: Pa
     assert sources(template(render(item))["spec"]["containers"][0]) == {"DB_PASSWORD": "shop-db-password"}
     alone = service(tmp_path, [deployment(), *in_files, *database(whole)], **WITH_SECRETS)
     assert "shop-db-password" not in json.dumps(template(render(alone)))
-    assert "gets nothing of the Secret shared" in str(check(alone).warnings)
+    with pytest.raises(InvalidInput, match="would get nothing of the Secret shared"):
+        dangers.settle(check(alone).warnings, restoring=False)
 
 
 def test_a_file_of_score_yaml_stands_in_for_a_mounted_secret(tmp_path: Path) -> None:

@@ -1,0 +1,186 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A container gets no secret that the team's files give only to others, and all advice can be followed."""
+
+from __future__ import annotations
+
+import json
+import random
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers
+from support import stored
+from support.own_manifests import IMAGE, check, database, deployment, pod, put, render, service, thing
+from support.secret_readers import assert_kept_apart, generated, reachable, taking, variables_of
+
+VALUE = "xK3vQ9mZ2rT7wB5n"
+OMIT = {"omit": ["Secret"]}
+ROOT = {"secrets": ["ROOT"]}
+WHOLE = {"envFrom": [{"secretRef": {"name": "db"}}]}
+
+
+def followed(item: dict[str, Any]) -> dict[str, Any]:
+    """Change score.yaml as the refusals say, until none is left."""
+    file = Path(item["source"]) / "score.yaml"
+    for _ in range(4):
+        try:
+            dangers.settle(check(item).warnings, restoring=False)
+            return item
+        except InvalidInput as error:
+            said, data = error.message, yaml.safe_load(file.read_text())
+        ours = data["metadata"]["slipway"]
+        listed = re.findall(r"list (\S+) under `metadata.slipway.secrets`", said)
+        ours["secrets"] = list(dict.fromkeys([*ours.get("secrets", ()), *listed]))
+        for variable, resource in re.findall(r"write `([^`]+)` under the container's .*? and `([^`]+)`", said):
+            data["containers"]["app"].setdefault("variables", {}).update(yaml.safe_load(variable))
+            data.setdefault("resources", {}).update(yaml.safe_load(resource))
+        put(file.parent, {file.name: [data]})
+    raise AssertionError(said)
+
+
+def as_stored(item: dict[str, Any], folder: Path) -> dict[str, Any]:
+    return {"source": str(Kept(None, folder).unpack(checkout.listed([item], folder)[0].description()))}
+
+
+def containers_of(rendered: Any) -> Iterator[tuple[dict[str, Any], dict[str, Any]]]:
+    for each in (each for each in rendered.definitions if each["kind"] in ("Deployment", "StatefulSet", "Job")):
+        spec = labels.template(each)["spec"]
+        yield from ((container, spec) for container in spec["containers"])
+
+
+@pytest.mark.parametrize("seed", [*range(3), *(pytest.param(each, marks=pytest.mark.slow) for each in range(3, 40))])
+def test_by_the_printed_advice_each_container_gets_its_secrets_and_no_others(tmp_path: Path, seed: int) -> None:
+    objects = generated(random.Random(seed))
+    containers = {"app": {"image": ".", "variables": {"DATABASE_URL": "${resources.pg.uri}"}}}
+    more = {"containers": containers, "resources": {"pg": {"type": "postgres"}}}
+    ours = {"migrate": {"command": ["migrate"]}}
+    item = followed(service(tmp_path / "shop", objects, OMIT | {"main": "shop"}, ours, **more))
+    rendered = render(item)
+    assert_kept_apart(objects, rendered.definitions, complete=False)
+    assert variables_of(pod(rendered)["containers"][0])["DATABASE_URL"] == {"shop-pg"}
+    assert render(as_stored(item, tmp_path / "kept")).definitions == rendered.definitions
+
+
+def with_root(folder: Path, key: Any = None, **more: Any) -> dict[str, Any]:
+    objects = [deployment(), *database({"env": [taking("ROOT", "db", "root")]})]
+    return service(folder, objects, OMIT | (key or {}), **more)
+
+
+def of_application(item: dict[str, Any]) -> set[str]:
+    spec = pod(render(item))
+    return reachable(spec["containers"][0], spec)
+
+
+@pytest.mark.parametrize(
+    ("key", "more", "of_database"),
+    [({"sharedSecrets": ["ROOT"]}, [], "shop-root"), ({}, ["ROOT_OF_DB"], "shop-root-of-db")],
+)
+def test_one_name_from_two_keys_has_two_ways_out(tmp_path: Path, key: Any, more: Any, of_database: str) -> None:
+    web = deployment(container={"env": [taking("ROOT", "app", "root")]})
+    objects = [web, *database({"env": [taking("ROOT", "db", "root")]})]
+    warnings = check(service(tmp_path, objects, OMIT, ROOT)).warnings
+    with pytest.raises(InvalidInput, match=r"list ROOT_OF_DB .* add ROOT to `sharedSecrets`"):
+        dangers.settle(warnings, restoring=False)
+    rendered = render(service(tmp_path, objects, OMIT | key, {"secrets": ["ROOT", *more]}))
+    assert [reachable(*each) for each in containers_of(rendered)] == [{"shop-root"}, {of_database}]
+
+
+def test_a_team_shares_a_secret_on_purpose(tmp_path: Path) -> None:
+    assert of_application(with_root(tmp_path, ours=ROOT)) == set()
+    assert of_application(with_root(tmp_path, {"sharedSecrets": ["ROOT"]}, ours=ROOT)) == {"shop-root"}
+
+
+@pytest.mark.parametrize(("own", "expected"), [({}, set()), ({"ADMIN": "${resources.root.value}"}, {"shop-root"})])
+def test_a_secret_within_a_longer_value_is_withheld_too(tmp_path: Path, own: Any, expected: set[str]) -> None:
+    containers = {"app": {"image": ".", "variables": {"ROOT": "root:${resources.root.value}@db", **own}}}
+    item = with_root(tmp_path, containers=containers, resources={"root": {"type": "secret"}})
+    assert of_application(item) == expected
+
+
+@pytest.mark.parametrize(("shared", "expected"), [([], set()), (["/login/root"], {"shop-root"})])
+def test_a_file_for_another_containers_mount_is_withheld(tmp_path: Path, shared: Any, expected: set[str]) -> None:
+    stateful, address = database({"volumeMounts": [{"name": "login", "mountPath": "/login"}]})
+    stateful["spec"]["template"]["spec"]["volumes"] = [{"name": "login", "secret": {"secretName": "db"}}]
+    containers = {"app": {"image": ".", "files": {"/login/root": {"content": "${resources.root.value}"}}}}
+    more = {"containers": containers, "resources": {"root": {"type": "secret"}}}
+    item = service(tmp_path, [deployment(), stateful, address], OMIT | {"sharedSecrets": shared}, **more)
+    assert of_application(item) == expected
+
+
+def test_a_variant_without_the_database_gives_its_secret_to_nobody(tmp_path: Path) -> None:
+    put(tmp_path, {"prod/all.yaml": [deployment()]})
+    item = with_root(tmp_path, {"variants": {"prod": {"files": "prod"}}}, ours=ROOT)
+    assert of_application(item | {"variant": "prod"}) == set()
+
+
+def test_a_command_of_another_image_gets_the_secret_that_it_names(tmp_path: Path) -> None:
+    item = service(tmp_path, [deployment(), *database({"args": ["--password", "$(ROOT)"]})], ours=ROOT)
+    given = [reachable(*each) for each in containers_of(render(item))]
+    assert given == [set(), {"shop-root"}]
+
+
+def test_a_shared_secret_without_keys_does_not_stand_for_that_of_a_third_container(tmp_path: Path) -> None:
+    search = deployment("search", {"name": "search", "image": "search:1", "env": [taking("ROOT", "search", "root")]})
+    objects = [deployment(container=WHOLE), search, *database(WHOLE)]
+    item = service(tmp_path, objects, OMIT, {"secrets": ["ROOT", "KEY"]})
+    given = {container["name"]: reachable(container, spec) for container, spec in containers_of(render(item))}
+    assert given == {"app": {"shop-key"}, "mongo": {"shop-key"}, "search": {"shop-root"}}
+    assert "does not get ROOT, which other containers ask for" in str(check(item).warnings)
+
+
+def test_a_whole_secret_with_unknown_keys_is_refused_until_they_are_named(tmp_path: Path) -> None:
+    objects = [deployment(), *database(WHOLE)]
+    item = service(tmp_path, objects, OMIT)
+    with pytest.raises(InvalidInput, match="would get nothing of the Secret db"):
+        checkout.listed([item], tmp_path)[0].description()
+    warnings = check(item).warnings  # a rollback reads the checkout, too
+    with pytest.raises(InvalidInput) as refused:
+        dangers.settle(warnings, restoring=False)
+    (line,) = re.findall(r"write `(secretKeys: [^`]+)`", refused.value.message)
+    named = followed(service(tmp_path, objects, OMIT | yaml.safe_load(line.replace("KEY, ...", "ROOT"))))
+    assert [reachable(*each) for each in containers_of(render(named))] == [set(), {"shop-root"}]
+    assert "Secret" not in str(check(named).warnings)
+    needless = service(tmp_path, objects, OMIT | yaml.safe_load(line.replace("KEY, ...", "")))
+    assert "Secret" not in str(check(needless).warnings)
+    optional = {"envFrom": [{"secretRef": {"name": "db", "optional": True}}]}
+    assert "Secret" not in str(check(service(tmp_path, [deployment(), *database(optional)], OMIT)).warnings)
+
+
+LONG = "spring.security.oauth2.client.registration.google.client-secret"
+
+
+@pytest.mark.parametrize("name", ["spring.datasource.password", "db-password", "_PASSWORD", LONG])
+@pytest.mark.parametrize("image", [IMAGE, "search:1"])
+@pytest.mark.parametrize("way", ["value", "ConfigMap", "Secret"])
+def test_the_advice_for_any_name_can_be_followed(tmp_path: Path, name: str, image: str, way: str) -> None:
+    reading = {
+        "value": {"env": [{"name": name, "value": VALUE}]},
+        "ConfigMap": {"envFrom": [{"configMapRef": {"name": "settings"}}]},
+        "Secret": {"env": [taking(name, "db", "password")]},
+    }
+    settings = [thing("ConfigMap", "settings", data={name: VALUE})] if way == "ConfigMap" else []
+    objects = [deployment(), deployment("other", {"image": image, **reading[way]}), *settings]
+    rendered = render(followed(service(tmp_path, objects, OMIT | {"main": "shop"})))
+    assert VALUE not in json.dumps(rendered.definitions)
+    assert variables_of(pod(rendered, "shop-other")["containers"][0])[name]
+    assert reachable(pod(rendered)["containers"][0], pod(rendered)) == set()
+
+
+@pytest.mark.parametrize("version", [1, 2])
+def test_a_stored_spec_gives_the_secrets_that_it_gave(tmp_path: Path, version: int) -> None:
+    example = stored.read(f"own-secrets-{version}.json")
+    opened = bundle.decode(example["content"].encode())
+    item = {"source": str(Kept(None, tmp_path).unpack(opened.description))}
+    assert checkout.listed([item], tmp_path)[0].description() == opened.description
+    given = {container["name"]: sorted(reachable(container, spec)) for container, spec in containers_of(render(item))}
+    assert given == example["secrets"]
