@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import bundle
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.description_store import Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.spec_store import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers
 from support import stored
 from support.own_manifests import IMAGE, check, database, deployment, pod, put, render, service, thing
