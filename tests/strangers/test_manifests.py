@@ -191,6 +191,7 @@ def test_a_stateful_set_of_another_image_serves_only_its_service():
     score["metadata"]["slipway"]["manifests"]["main"] = "depot-web"
     score["containers"]["web"]["variables"]["TOKEN"] = "${resources.token.value}"
     score["resources"]["token"] = {"type": "secret"}
+    score["metadata"]["slipway"]["manifests"]["sharedSecrets"] = ["TOKEN"]
     configure(folder / "score.yaml", **score)
     configure(folder / "chart/values.yaml", storeImage=program["image"])
     listed = [each for each in yaml.safe_load(project.inventory.read_text())["slipway_services"] if each != DEPOT]

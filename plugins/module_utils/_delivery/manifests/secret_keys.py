@@ -103,11 +103,16 @@ def _listed_in_score(
     if len(unknown) != 1 or not setting.omits("Secret", unknown[0][0]):
         return {}
     [(secret, start)] = unknown
-    explained = {str(each.get("name")) for container in own for each in items(container, "env")}
+    explained = _asked_by_name(containers, setting)
     explained |= {prefix + key for name, prefix in whole for key in known.get(name, ())}
-    explained |= {name for container in containers for name in reserved_by(container, {}).variables}
     keys = [name.removeprefix(start) for name in setting.secrets if name.startswith(start) and name not in explained]
     return {secret: keys} if keys else {}
+
+
+def _asked_by_name(containers: Sequence[Mapping[str, Any]], setting: Setting) -> set[str]:
+    own = [container for container in containers if pods.is_own(container, setting)]
+    written = {str(each.get("name")) for container in own for each in items(container, "env")}
+    return written.union(*(reserved_by(container, {}).variables for container in containers))
 
 
 def unknown(workload: Found, setting: Setting, reserved: Reserved) -> Iterator[Finding]:

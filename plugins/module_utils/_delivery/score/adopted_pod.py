@@ -234,9 +234,7 @@ def _without_secrets(written: Mapping[str, Any]) -> list[Manifest]:
 
 def _variables(context: Context, written: Manifest, config: Configuration, instead: Configuration) -> list[Manifest]:
     """The variables of score.yaml and the inventory replace the team's, and these replace Slipway's own."""
-    entries = {each["name"]: pods.entry_of(each) or ("", "") for each in written.get("env", ())}
-    apart = {name for name, (secret, key) in entries.items() if secret == pods.RESERVED and key != name}
-    apart -= context.service.variables.keys()
+    apart = _under_second_names(written) - context.service.variables.keys()
     in_score = context.workload.main.variables
     config = replace(config, env=adopted_secrets.without(config.env, apart, in_score))
     chosen = {*in_score, *context.service.variables} - apart
@@ -251,6 +249,12 @@ def _variables(context: Context, written: Manifest, config: Configuration, inste
     late = [each for each in ours if each["name"] == "OTEL_RESOURCE_ATTRIBUTES" and "POD_NAME" in names - chosen]
     unique = {each["name"]: each for each in theirs}  # server-side apply refuses a name that stands twice
     return [*(each for each in ours if each not in late), *unique.values(), *late]
+
+
+def _under_second_names(written: Manifest) -> set[str]:
+    """Return the variables whose value is that of another name in score.yaml."""
+    entries = {each["name"]: entry for each in written.get("env", ()) if (entry := pods.entry_of(each))}
+    return {name for name, (secret, key) in entries.items() if secret == pods.RESERVED and key != name}
 
 
 def _is_of_exporter(name: str) -> bool:

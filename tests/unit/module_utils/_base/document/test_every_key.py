@@ -142,6 +142,7 @@ metadata:
   slipway:
     manifests:
       {chart: chart, image: registry.example.com/acme/board, release: news, main: news-web, omit: [Ingress],
+       secretKeys: {store: [TOKEN]}, sharedSecrets: [TOKEN],
        kubernetes: "1.33", namespace: news, variants: {prod: {values: [values-prod.yaml]}}}
     smoke: {helmTests: true}
 containers: {web: {image: "."}}
