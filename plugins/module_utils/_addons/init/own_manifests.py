@@ -103,6 +103,8 @@ def _candidate(project: Project, name: str) -> Candidate | None:
 
 
 def _image(draft: Draft, found: Rendered, build: Data) -> None:
+    if pods.PLACEHOLDER.search(found.image):
+        _ask_about_placeholder(draft, found)
     if not draft.source.below:
         draft.container["image"] = found.program["image"]
         return
@@ -121,6 +123,16 @@ def _image(draft: Draft, found: Rendered, build: Data) -> None:
     if (exposed := building.exposed(draft)) and targets and (exposed | in_front).isdisjoint(map(int, targets)):
         why = f"is where the files send requests, but the image names {min(exposed)}"
         draft.ask(found.main.file, f"port {targets[0]}", why, "the program's port there, and under service.ports")
+
+
+def _ask_about_placeholder(draft: Draft, found: Rendered) -> None:
+    """The folder's build takes its place. A pipeline may have filled each file with another image."""
+    if not draft.source.below:
+        raise rendered.unnamed_image(found.main, found.program)
+    if len(places := dict.fromkeys(each.file for each in found.production if found.is_ours(each))) > 1:
+        evidence = f"{', '.join(places)} have that placeholder, and all get the folder's build"
+        other = Answer("No", do="write the name of each other image into its file")
+        draft.question(Topic.PROCESSES, f"Is {found.image} one image in all files?", evidence, Answer("Yes"), other)
 
 
 def _objects(draft: Draft, found: Rendered) -> None:

@@ -136,9 +136,8 @@ def read(project: Project, candidate: Candidate, name: str, release: str, image:
 
 def _possible(project: Project, programs: Sequence[Program], image: str) -> list[Program]:
     """Return those that may be the application's. A team may also build its own version of a known server."""
-    for workload, container in [each for each in programs if not _repository(each)]:
-        what = f"{workload.file}: {workload.title} has the image `{container['image']}`, which is no name"
-        raise InvalidInput(f"{what}. Write its repository there, {OTHER_FILES}")
+    for program in [each for each in programs if not _repository(each)]:
+        raise unnamed_image(*program)
     if image and programs:
         return _chosen(programs, "--image", pods.repository(image) or image, _repository)
     own = list(filter(_may_be_ours, programs))
@@ -147,6 +146,11 @@ def _possible(project: Project, programs: Sequence[Program], image: str) -> list
         doubt = "the manifests run only known servers and tools; --manifests none leaves them out"
         return [project.choose(doubt, by_command, is_sure=False)]
     return own
+
+
+def unnamed_image(workload: Found, container: Mapping[str, Any]) -> InvalidInput:
+    what = f"{workload.file}: {workload.title} has the image `{container['image']}`, which is no name"
+    return InvalidInput(f"{what}. Write its repository there, {OTHER_FILES}")
 
 
 def require_one_program(project: Project, found: Rendered) -> None:

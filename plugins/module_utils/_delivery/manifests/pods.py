@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -23,6 +24,8 @@ OF_SCORE = "score.yaml"
 """The name of a Secret that stands for the variables and files of score.yaml."""
 RESERVED = "reserved.score.yaml"
 """The same, for those that only the containers get that refer to them."""
+PLACEHOLDER = re.compile(r"\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*\})", re.ASCII)
+"""The text that envsubst replaces in a team's pipeline."""
 # Controllers set or obey these, for example to take a pod out of the mesh.
 _OF_CONTROLLERS = re.compile(r"pod-template-hash|controller-(uid|revision-hash)|job-name|(.*\.)?istio\.io/.*")
 _RESERVED = re.compile(r"(.*\.)?(slipway\.platform|k8s\.io|kubernetes\.io|fluxcd\.io|argoproj\.io)/.*")
@@ -67,12 +70,30 @@ def containers(pod: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 
 
 def repository(image: str) -> str:
-    """Return the full name of an image without tag and digest; "" if it is none. A chart may leave the tag empty."""
+    """Return the full name of an image without tag and digest; "" if it is none. A chart may leave the tag empty.
+
+    A name with a placeholder stays as it is written.
+    """
+    name = re.sub(r":[^/]*\Z", "", image.partition("@")[0])
+    if PLACEHOLDER.search(name):
+        return name
     try:
-        found = Reference.familiar(re.sub(r":[^/]*\Z", "", image.partition("@")[0]))
+        found = Reference.familiar(name)
     except InvalidInput:
         return ""
     return f"{found.registry}/{found.repository}"
+
+
+def unfilled(found: Found, setting: Setting) -> Iterator[Finding]:
+    """A placeholder for the image shows that a pipeline fills the files. Slipway sets nothing but that image."""
+    if not PLACEHOLDER.search(setting.image):
+        return
+    text = json.dumps(found.body)
+    for container in (each for each in containers(spec(found)) if is_own(each, setting)):
+        text = text.replace(f'"image": {json.dumps(container["image"])}', "")
+    if PLACEHOLDER.search(text):
+        hint = "write its value. If the `$` is meant for a shell, give the image a name, also in score.yaml"
+        yield found.refusal("", f"has a placeholder with `$` besides the image {setting.image}", hint)
 
 
 def is_own(container: Mapping[str, Any], setting: Setting) -> bool:

@@ -73,6 +73,7 @@ def select(
     kept = secret_keys.spelled_out(kept, found, setting)
     sound, faults = _with_right_shape(kept)
     findings += faults
+    findings += [finding for each in kept for finding in pods.unfilled(each, setting)]
     supply = _supply(found, kept, setting, variables)
     for workload in (each for each in kept if each.kind in pods.WORKLOADS):
         findings += pods.check(workload, setting, supply)

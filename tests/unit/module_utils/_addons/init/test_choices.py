@@ -9,6 +9,7 @@ import shlex
 import shutil
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import questions
 from support.application import DOCKERFILE, Application
@@ -336,11 +337,42 @@ def test_fixtures_are_not_named_but_an_environment_for_tests_is(tmp_path):
     assert [path in result["said"] for path in ("tests/a", "lib/testdata", "k8s/test")] == [False, False, True]
 
 
-def test_a_placeholder_for_the_image_is_named_with_its_file(tmp_path):
-    files = {"k8s/all.yaml": text(deployment(container={"image": "${IMAGE}:${TAG}"})), "Dockerfile": DOCKERFILE}
+@pytest.mark.parametrize("image", ["${IMAGE}", "$IMAGE", "${IMAGE}:${TAG}", "${REGISTRY}/shop:$TAG"])
+def test_a_placeholder_for_the_built_image_needs_no_edit(tmp_path, image):
+    files = {"k8s/all.yaml": text(deployment(container={"image": image}), service()), "Dockerfile": DOCKERFILE}
     app = Application.of(tmp_path, files).init()
-    assert (app.status, "k8s/all.yaml: Deployment/shop has the image `${IMAGE}:${TAG}`" in app.said) == (2, True)
-    assert app.init("--manifests", "none").score()
+    assert app.score()["metadata"]["slipway"]["manifests"]["image"] == image.partition(":")[0]
+    assert "one image in all files" not in app.said
+
+
+def test_a_placeholder_in_several_files_may_stand_for_several_images(tmp_path):
+    own = {"image": "${IMAGE}"}
+    files = {"k8s/a.yaml": text(deployment(container=own), service()), "k8s/b.yaml": text(deployment("jobs", own))}
+    app = Application.of(tmp_path, files | {"Dockerfile": DOCKERFILE}).init()
+    assert "Is ${IMAGE} one image in all files?" in str(app.score()["metadata"]["slipway"]["questions"])
+
+
+@pytest.mark.parametrize(
+    ("more", "others"),
+    [
+        ({"env": [{"name": "A", "value": "${LEVEL}"}]}, []),
+        ({"args": ["--image=${IMAGE}"]}, []),
+        ({"envFrom": [{"configMapRef": {"name": "a"}}]}, [thing("ConfigMap", "a", data={"A": "$LEVEL"})]),
+    ],
+)
+def test_a_further_placeholder_is_refused(tmp_path, more, others):
+    main = deployment(container={"image": "${IMAGE}", **more})
+    app = Application.of(tmp_path, {"k8s/all.yaml": text(main, *others), "Dockerfile": DOCKERFILE}).init()
+    assert "has a placeholder with `$` besides the image" in app.said
+    with pytest.raises(InvalidInput, match="has a placeholder"):
+        app.score()
+
+
+@pytest.mark.parametrize(("image", "more"), [("${IMAGE}:${TAG}", {}), ("<IMAGE>", {"Dockerfile": DOCKERFILE})])
+def test_an_image_that_nothing_fills_is_named_with_its_file(tmp_path, image, more):
+    app = Application.of(tmp_path, {"k8s/all.yaml": text(deployment(container={"image": image})), **more}).init()
+    assert (app.status, f"k8s/all.yaml: Deployment/shop has the image `{image}`" in app.said) == (2, True)
+    assert not more or app.init("--manifests", "none").score()
 
 
 @pytest.mark.parametrize("image", ["ghcr.io/acme/keycloak", "ghcr.io/acme/postgres"])

@@ -39,6 +39,13 @@ def test_the_digest_replaces_the_own_image_and_others_are_imported(tmp_path: Pat
     assert parts.process_of(score.only(rendered, "Deployment", "shop-mail")) == "mail"
 
 
+def test_the_digest_replaces_a_placeholder_for_the_own_image_alone(tmp_path: Path) -> None:
+    own, key = {"image": "${IMAGE}:${TAG}"}, {"image": "${IMAGE}"}
+    assert pod(render(service(tmp_path, [deployment(container=own)], key)))["containers"][0]["image"] == BUILT
+    other = {"initContainers": [{"name": "wait", "image": "${TOOLS}"}]}
+    assert "has a placeholder" in refusal(service(tmp_path, [deployment(container=own, pod=other)], key))
+
+
 def test_missing_fields_are_filled_in_and_written_ones_stay(tmp_path: Path) -> None:
     container = {
         "securityContext": {"capabilities": {"add": ["NET_BIND_SERVICE"]}},
