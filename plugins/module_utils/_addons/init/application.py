@@ -29,7 +29,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init impo
     losses,
     manifest_files,
     mounts,
-    one_time,
     own_manifests,
     preferred,
     procfile,
@@ -39,23 +38,27 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init impo
     variables,
     workers,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE, Choices
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.compose import Application
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.declared import PRIMARY, Declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Draft, Note, Project, Server, label
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import joined, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import joined, place
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK, unmarked
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.service import Group
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.source import Source
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 
+_Members = dict[str, Data]
+"""The services of a compose file that share an image."""
 _FIRST = ("web", "app", "api")
 _OF_A_BUILD = ("context", "dockerfile", "target")
 _OF_THE_MACHINE = ("host.docker.internal", "gateway.docker.internal", "host.containers.internal")
-_OF_A_WATCHER = re.compile(r"watch|\bdev\b|webpack|vite|tailwind|test|lint|\A(?:css|js) |(?<!\S)assets\s")
+_WATCHES = "mounts the source and has no ports, so it is left out as a tool for development"
+_RUNS_ONCE = "runs once from an image of its own, so it is left out; a service would repeat it"
+_AS_A_STEP = "add it as metadata.slipway.migrate, or as a second container with before: {web: {ready: complete}}"
 _FOR_A_SERVER = {
     images.PROXY: (
         "the gateway and a route take its place; routes serve no files",
@@ -83,7 +86,7 @@ def describe(project: Project) -> list[Draft]:
     draft = own_manifests.describe(project, name) if reads_manifests else None
     if names_manifests and not draft:
         raise InvalidInput("--image and --main choose in your manifests, but init has found none; add --manifests PATH")
-    drafts = [draft] if draft else _translate(project, choices)
+    drafts = [draft] if draft else _translate(project)
     _tell_what_is_unused(project, drafts)
     return drafts
 
@@ -97,35 +100,32 @@ def _tell_what_is_unused(project: Project, drafts: Sequence[Draft]) -> None:
         manifest_files.name_unused(project)
 
 
-def _translate(project: Project, choices: Choices) -> list[Draft]:
+def _translate(project: Project) -> list[Draft]:
+    choices = project.choices
     declared = declarations.read(project, choices.file, bool(choices.profile))
     files = [file for file in choices.file if not declarations.is_one(file)] or preferred.compose_files(project)
     if choices.profile and not files:
         raise InvalidInput(f"{project.folder.root} has no compose file; name one by --file, or leave --profile out")
-    found = compose.read(project.folder, files, choices.profile, project.hidden) if files else compose.Application()
-    known = {*found.services, *declared.services}
-    for name in (name for name in (*choices.keep, *choices.skip) if name not in known):
-        raise InvalidInput(
-            f"there is no service `{name}`; {did_you_mean(name, known) or 'leave the option out'}",
-        )
+    found = compose.read(project.folder, files, choices.profile, project.hidden) if files else Application()
+    for name in (*choices.keep, *choices.skip):
+        one_of("service", name, {*found.services, *declared.services})
     found = declarations.joined(project, declared, found, [*choices.keep, *choices.skip])
-    choices = replace(choices, keep=[*choices.keep, *declared.kept])
+    project.choices = replace(choices, keep=[*choices.keep, *declared.kept])
     if not choices.file:
         preferred.env_files(project, found.services)
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
-    kinds = _kinds(project, found, choices)
-    has_program = _has_program(project, declared)
-    groups = _groups(project, found, kinds, choices, name, has_program)
+    kinds = _kinds(project, found)
+    groups = _groups(project, found, kinds, declared, name)
     project.absent = _absent(found, kinds) | declared.gone
-    own = declarations.for_each(declared, groups)
-    _prepare(project, found, kinds, own, has_program)
+    declarations.owner(declared, groups).declared = declared
+    _prepare(project, found, kinds, groups)
     users = Counter(source for group in groups for source in mounts.named(group.main, *group.others.values()))
     for group in groups:
-        declarations.connect(group, own[group])
-        _connect(group, len(groups) == 1 or bool(own[group].services))
+        declarations.connect(group)
+        _connect(group, len(groups) == 1 or bool(group.declared.services))
         service.describe(group, found, users)
-        declarations.finish(group, own[group])
+        declarations.finish(group)
         _make_safe(group)
     drafts = [group.draft for group in groups]
     workers.ask(drafts)
@@ -133,7 +133,7 @@ def _translate(project: Project, choices: Choices) -> list[Draft]:
         mounts.check_sqlite(draft)
     _share(project, drafts)
     _share_keys(name, drafts)
-    _notes(project, found, groups, choices)
+    _notes(project, found, groups)
     return drafts
 
 
@@ -144,22 +144,13 @@ def _make_safe(group: Group) -> None:
     leftovers.check(group)
 
 
-def _has_program(project: Project, declared: Declared) -> bool:
+def _has_program(project: Project) -> bool:
     """Tell whether the folder has a program that a compose file may lack. A proxy may serve a static site as it is."""
-    if declared.services:  # Fly and Kamal name the program themselves
-        return False
     return bool(builds.usual(project)) or Source(project.folder, ".").language not in ("", "static")
 
 
-def _prepare(
-    project: Project,
-    found: compose.Application,
-    kinds: dict[str, str],
-    own: dict[Group, Declared],
-    has_program: bool,
-) -> None:
+def _prepare(project: Project, found: Application, kinds: dict[str, str], groups: Sequence[Group]) -> None:
     """Find the images, the ports and the front, on which the variables of all services depend."""
-    groups = list(own)
     idle = {name: each for name, each in (found.services | found.inactive).items() if kinds.get(name, "inactive")}
     bases = {name: _base(project, each) for name, each in idle.items()}
     named = [name for name, image in bases.items() if images.known(image).kind == images.PROXY]
@@ -167,18 +158,18 @@ def _prepare(
     proxies = [proxy for proxy in removed if kinds.get(proxy.name) == images.PROXY]
     for group in groups:
         group.serves = group.serves or _is_behind(group, proxies, groups)
-        _prepare_group(group, own[group], has_compose=bool(found.services))
-    if has_program and not any(group.draft.source.below for group in groups):
+        _prepare_group(group, has_compose=bool(found.services))
+    if not any(group.draft.source.below or group.declared.services for group in groups) and _has_program(project):
         for group in groups:
             exposure.doubt(group)
     exposure.choose(groups, removed)
 
 
-def _prepare_group(group: Group, declared: Declared, has_compose: bool) -> None:
+def _prepare_group(group: Group, has_compose: bool) -> None:
     _read_procfile(group)
     lacks_web = group.serves and not has_compose and _has_only_workers(group)
     group.serves = group.serves and not lacks_web
-    declarations.prepare(group, declared)
+    declarations.prepare(group)
     service.prepare(group)
     if lacks_web and group.draft.listens and not (group.start or group.draft.routed):
         exposure.offer_route(group.draft, "the image names a port, but the Procfile has no process `web`")
@@ -186,16 +177,18 @@ def _prepare_group(group: Group, declared: Declared, has_compose: bool) -> None:
 
 def _base(project: Project, service: Data) -> str:
     """Return a service's image, or the one that its build begins with."""
-    build = service.get("build")
-    if not build or leaves(build["context"]) or MARK.search(build["context"]):
-        return str(service.get("image", ""))
+    if "build" in service and not MARK.search(service["build"]["context"]):
+        with suppress(InvalidInput):  # a service that is left out may have any file, also outside the folder
+            return _built(project, service["build"]).base
+    return str(service.get("image", ""))
+
+
+def _built(project: Project, build: Data) -> dockerfile.Image:
     file = project.folder.first(build["context"], *([build["dockerfile"]] if "dockerfile" in build else building.NAMES))
-    with suppress(InvalidInput):  # a service that is left out may have any file
-        return dockerfile.read(project.folder.text(file), file, "", {}).base if file else ""
-    return ""
+    return dockerfile.read(project.folder.text(file), file, "", {}) if file else dockerfile.Image()
 
 
-def _absent(found: compose.Application, kinds: dict[str, str]) -> dict[str, str]:
+def _absent(found: Application, kinds: dict[str, str]) -> dict[str, str]:
     left_out = {name: each for name, each in found.services.items() if kinds[name] in _FOR_A_SERVER} | found.inactive
     hosts = {host: name for name, each in left_out.items() for host in _hosts(name, each)}
     return hosts | dict.fromkeys(_OF_THE_MACHINE, "the machine that ran Docker")
@@ -220,7 +213,7 @@ def _has_only_workers(group: Group) -> bool:
     return bool(processes) and "web" not in processes
 
 
-def _learn(project: Project, found: compose.Application) -> None:
+def _learn(project: Project, found: Application) -> None:
     """Remember each password before any text is carried over."""
     hidden = project.hidden
     hidden.public |= {project.folder.root.name, *(re.split("[./]", name)[0] for name in project.folder.files)}
@@ -241,21 +234,20 @@ def _known(project: Project, name: str, each: Data) -> images.Known:
     """A build that only adds settings to a server or to a proxy counts as that. So does one that installs a tool."""
     if "build" not in each:
         return images.known(each.get("image", ""))
-    build = each["build"]
-    file = project.folder.first(build["context"], *([build["dockerfile"]] if "dockerfile" in build else building.NAMES))
-    image = dockerfile.read(project.folder.text(file), file, "", {}) if file else dockerfile.Image()
+    image = _built(project, each["build"])
     known = images.known(image.base)
     for tool in [each for each in (known, images.known(name)) if each.kind == images.TOOL]:
-        if file and not re.search(r"(?m)^(?:COPY|ADD) ", image.steps):
+        if image.base and not re.search(r"(?m)^(?:COPY|ADD) ", image.steps):
             return tool
     has_site = re.search(r"/html|/www|/srv|--from", image.steps)
     only_passes = known.kind == images.PROXY and each.get("depends_on") and not has_site
     return known if known.kind == images.RESOURCE or only_passes else images.UNKNOWN
 
 
-def _kinds(project: Project, found: compose.Application, choices: Choices) -> dict[str, str]:
+def _kinds(project: Project, found: Application) -> dict[str, str]:
     """Return the kind of each service: "" for one of the application. Servers are added to the project."""
     kinds: dict[str, str] = {}
+    choices = project.choices
     for name, each in found.services.items():
         if name not in choices.skip and not each.keys() & {"image", "build", "provider"}:
             raise InvalidInput(f"{place(name)}: {name} has neither `image` nor `build`; add one")
@@ -274,7 +266,7 @@ def _hosts(name: str, each: Data) -> set[str]:
     return {name, *aliases, *filter(None, (each.get("container_name"), each.get("hostname")))}
 
 
-def _server(project: Project, name: str, each: Data, known: images.Known, found: compose.Application) -> Server:
+def _server(project: Project, name: str, each: Data, known: images.Known, found: Application) -> Server:
     links = [link.partition(":") for other in found.services.values() for link in other.get("links", [])]
     hosts = _hosts(name, each) | {alias for target, _, alias in links if target == name and alias}
     settings, volumes = variables.of(each, found.values), each.get("volumes", [])
@@ -299,7 +291,7 @@ def _scripts(project: Project, server: Server, each: Data, known: images.Known) 
         project.notes.append(Note(place(name), f"the scripts of {name}", why, once, True))
 
 
-def _build_of(project: Project, each: Data, found: compose.Application, name: str, choices: Choices) -> Data | None:
+def _build_of(project: Project, each: Data, found: Application, name: str) -> Data | None:
     """Return how a service is built: also if another service builds its image, or if the image is this folder's."""
     image = each.get("image", "")
     builders = [other for other in found.services.values() if "build" in other]
@@ -316,7 +308,7 @@ def _build_of(project: Project, each: Data, found: compose.Application, name: st
     can_build = source.language or source.first(*building.NAMES)
     if images.name_of(image) not in names or images.known(image).kind or not can_build:
         return None
-    has_dockerfile = choices.named_dockerfile or source.first(*building.NAMES)
+    has_dockerfile = project.choices.named_dockerfile or source.first(*building.NAMES)
     is_published = "/" in image and not MARK.search(image)
     if is_published and not has_dockerfile and not builders and _keeps_files(project, image, found):
         why = "runs as it is, because a new Containerfile might keep the data beside its volumes"
@@ -328,24 +320,17 @@ def _build_of(project: Project, each: Data, found: compose.Application, name: st
     return {"context": "."}
 
 
-def _keeps_files(project: Project, image: str, found: compose.Application) -> bool:
+def _keeps_files(project: Project, image: str, found: Application) -> bool:
     draft = Draft(project, "", ".", Source(project.folder, ""))
     users = [user for user in found.services.values() if user.get("image") == image]
     return any(mounts.lasts(draft, item) for user in users for item in user.get("volumes", []))
 
 
-def _groups(
-    project: Project,
-    found: compose.Application,
-    kinds: dict[str, str],
-    choices: Choices,
-    name: str,
-    has_program: bool,
-) -> list[Group]:
-    by_image: dict[tuple[str, ...], dict[str, Data]] = {}
+def _groups(project: Project, found: Application, kinds: dict[str, str], declared: Declared, name: str) -> list[Group]:
+    by_image: dict[tuple[str, ...], _Members] = {}
     for key, each in found.services.items():
         if not kinds[key]:
-            build = _build_of(project, each, found, name, choices)
+            build = _build_of(project, each, found, name)
             each |= {"build": build} if build else {}
             made = tuple(build.get(key, "") for key in _OF_A_BUILD) if build else (each["image"],)
             by_image.setdefault(made, {})[key] = each
@@ -355,39 +340,30 @@ def _groups(
             existing = connections.existing(key, _variable_for(key, found))
             instead = instead.replace("NAME", key) + (f". {existing}" if is_needed else "")
             project.notes.append(Note(place(key), key, why, instead, is_needed))
-    steps = one_time.take(by_image, found, choices.keep)
-    _check_images(project, by_image, choices)
-    members = [part for each in sorted(by_image.values(), key=_order) for part in _apart(project, each)]
-    members, left_out = _divided(project, members)
-    groups = _beside_helpers(project, found, name, members) if has_program else []
+    wanted = _wanted(project, found, declared, sorted(by_image.values(), key=_order))
+    _check_images(project, wanted)
+    members = [part for each in wanted for part in _apart(project, each)]
+    # Fly and Kamal name the program themselves.
+    groups = _beside_helpers(project, found, name, members) if not declared.services and _has_program(project) else []
     is_alone = len(groups) + len(members) == 1
     for each in members:
         first = min(each, key=partial(_rank, each))
         build = each[first].get("build", {})
         folder = _folder(build, first, list(map(_context, members)), [group.draft.folder for group in groups])
-        own = name if is_alone or folder == "." else label(f"{choices.name}-{first}")
+        own = name if is_alone or folder == "." else label(f"{project.choices.name}-{first}")
         draft = Draft(project, own, folder, Source(project.folder, build.get("context", "")))
-        groups.append(_group(draft, first, each, choices))
-    for key, each in left_out.items():
-        _ask_if_needed(groups[0].draft, key, each)
-    groups = groups or [_whole_folder(project, found, name)]
-    one_time.ask(groups[0].draft, steps)
-    return groups
+        groups.append(_group(draft, first, each))
+    return groups or [_whole_folder(project, found, name)]
 
 
-def _variable_for(server: str, found: compose.Application) -> str:
+def _variable_for(server: str, found: Application) -> str:
     """Return the first variable whose URL leads to a service, or ""."""
     hosts = _hosts(server, found.services[server])
     given = (pair for user in found.services.values() for pair in user.get("environment", {}).items())
     return next((variable for variable, value in given if connections.host_of(value or "") in hosts), "")
 
 
-def _beside_helpers(
-    project: Project,
-    found: compose.Application,
-    name: str,
-    members: Sequence[dict[str, Data]],
-) -> list[Group]:
+def _beside_helpers(project: Project, found: Application, name: str, members: Sequence[_Members]) -> list[Group]:
     """Return the folder's program if the compose file has only servers and tools for it. --keep adds to it."""
     helpers = {key: helper for of_image in members for key, helper in of_image.items()}
     are_helpers = all("build" not in helper and images.is_helper(helper["image"]) for helper in helpers.values())
@@ -401,19 +377,18 @@ def _beside_helpers(
     return [group]
 
 
-def _order(members: dict[str, Data]) -> tuple[bool, bool]:
+def _order(members: _Members) -> tuple[bool, bool]:
     """The first image of a folder gets its name and its Procfile: one that serves, and has the usual Dockerfile."""
     file = next(iter(members.values())).get("build", {}).get("dockerfile", building.NAMES[0])
     return not any(each.get("ports") for each in members.values()), posixpath.basename(file) not in building.NAMES
 
 
-def _check_images(project: Project, by_image: dict[tuple[str, ...], dict[str, Data]], choices: Choices) -> None:
+def _check_images(project: Project, by_image: Sequence[_Members]) -> None:
     """Refuse an image that could be anything. The only one, with a published port, is the application."""
     unknown: dict[str, str] = {}
-    for made, members in by_image.items():
-        name, image = next(iter(members)), made[0]
-        if len(made) > 1:
-            continue
+    for members in [members for members in by_image if not _context(members)]:
+        name = next(iter(members))
+        image = members[name]["image"]
         try:
             Reference.familiar(image)
         except InvalidInput:
@@ -422,7 +397,7 @@ def _check_images(project: Project, by_image: dict[tuple[str, ...], dict[str, Da
             raise InvalidInput(f"{place(image)}: the image of {name} {what}") from None
         is_application = len(by_image) == 1 and any(each.get("ports") for each in members.values())
         is_known = images.known(image).kind or image in project.published
-        if not is_application and not is_known and members.keys().isdisjoint(choices.keep):
+        if not is_application and not is_known and members.keys().isdisjoint(project.choices.keep):
             unknown[name] = image
     if unknown:
         raise InvalidInput("\n".join(_about_unknown(name, image) for name, image in unknown.items()))
@@ -433,7 +408,7 @@ def _about_unknown(name: str, image: str) -> str:
     return f"{place(image)}: {name} has the unknown image {image}, and no `build`; {ways}"
 
 
-def _apart(project: Project, members: dict[str, Data]) -> list[dict[str, Data]]:
+def _apart(project: Project, members: _Members) -> list[_Members]:
     """A process gets no requests. So each further member with ports is a service, if it has a Dockerfile to share."""
     build = next(iter(members.values())).get("build", {"context": "", "dockerfile": "ready-made"})
     main = min(members, key=partial(_rank, members))
@@ -442,33 +417,28 @@ def _apart(project: Project, members: dict[str, Data]) -> list[dict[str, Data]]:
     return [{name: each for name, each in members.items() if name not in own}, *({name: members[name]} for name in own)]
 
 
-def _context(members: dict[str, Data]) -> str:
+def _context(members: _Members) -> str:
     return str(next(iter(members.values())).get("build", {}).get("context", ""))
 
 
-def _divided(project: Project, by_image: list[dict[str, Data]]) -> tuple[list[dict[str, Data]], dict[str, Data]]:
-    """Return the wanted images with their services, and the services of the others."""
-    wanted = [members for members in by_image if _is_wanted(project, members, by_image)]
-    return wanted, {name: each for members in by_image if members not in wanted for name, each in members.items()}
-
-
-def _is_wanted(project: Project, members: dict[str, Data], all_: list[dict[str, Data]]) -> bool:
-    """Leave out a further image of a folder that only watches its source, as for assets."""
-    context = _context(members)
-    is_first = next(each for each in all_ if _context(each) == context) is members
-    if is_first or any(each.get("ports") or context not in mounts.named(each) for each in members.values()):
-        return True
-    why = "mounts the source, and has no ports, so it seems to be for development"
-    project.notes += [Note(place(name), name, why, "its steps in the Containerfile") for name in members]
-    return False
-
-
-def _ask_if_needed(draft: Draft, name: str, left_out: Data) -> None:
-    """Only its name, its stage and its command tell a watcher of assets from a worker."""
-    if not _OF_A_WATCHER.search(f"{name} {left_out.get('build', {}).get('target')} {left_out.get('command')}"):
-        evidence = f"{place(name)} mounts the source and has no ports, so it is left out as a tool for development"
-        add = Answer("Yes", do="add its command under metadata.slipway.processes")
-        draft.question(Topic.PROCESSES, f"Does production need {name}?", evidence, add, Answer("No"))
+def _wanted(project: Project, found: Application, declared: Declared, by_image: Sequence[_Members]) -> list[_Members]:
+    """Leave out an image of one-time steps, and a further one that only watches its source, as for assets."""
+    ending = set(filter(found.awaits_end_of, found.services)).difference(project.choices.keep)
+    lasting = [members for members in by_image if not ending.issuperset(members)] or by_image
+    wanted: list[_Members] = []
+    for members in by_image:
+        context = _context(members)
+        watches = all(context in mounts.named(each) and not each.get("ports") for each in members.values())
+        if members not in lasting:
+            ways = f"{_AS_A_STEP}; that one runs at each start of a pod"
+            for name in members:
+                declared.ask_for_process(name, f"{place(name)} {_RUNS_ONCE}", ways)
+        elif watches and context in map(_context, wanted):
+            for name in members:
+                declared.ask_for_process(name, f"{place(name)} {_WATCHES}")
+        else:
+            wanted.append(members)
+    return wanted
 
 
 def _folder(build: Data, name: str, contexts: Sequence[str], taken: Sequence[str]) -> str:
@@ -482,15 +452,15 @@ def _folder(build: Data, name: str, contexts: Sequence[str], taken: Sequence[str
     return next((each for each in free if each == context or each not in contexts), new[-1])
 
 
-def _rank(members: dict[str, Data], name: str) -> tuple[bool, ...]:
+def _rank(members: _Members, name: str) -> tuple[bool, ...]:
     each = members[name]
     is_program = exposure.takes_requests(name, each) and not exposure.is_sideline(name, each)
     by_ports = (not each.get("ports"), not each.get("ports") and not each.get("expose"))
     return (PRIMARY not in each, not is_program, *by_ports, "migrat" in name, name not in _FIRST)
 
 
-def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices) -> Group:
-    main, below = members[first], draft.source.below
+def _group(draft: Draft, first: str, members: _Members) -> Group:
+    main, below, choices = members[first], draft.source.below, draft.project.choices
     if below and not draft.project.folder.is_folder(below):
         raise InvalidInput(f"{place(below)}: the context {unmarked(below)} of {first} is no folder here; correct it")
     if below and choices.named_dockerfile and (below == "." or choices.dockerfile.startswith(f"{below}/")):
@@ -501,7 +471,7 @@ def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices)
     return Group(draft, main, {key: each for key, each in members.items() if key != first}, name=first)
 
 
-def _whole_folder(project: Project, found: compose.Application, name: str) -> Group:
+def _whole_folder(project: Project, found: Application, name: str) -> Group:
     """The application is the folder itself. A compose file, if any, has only its servers."""
     source = Source(project.folder, ".")
     builds.require_a_program(project, [name])
@@ -573,20 +543,20 @@ def _share_keys(application: str, drafts: Sequence[Draft]) -> None:
         each |= {"id": label(f"{application}-{name}", 60)} if counts[name] > 1 else {}
 
 
-def _notes(project: Project, found: compose.Application, groups: Sequence[Group], choices: Choices) -> None:
+def _notes(project: Project, found: Application, groups: Sequence[Group]) -> None:
     members = [each for group in groups for each in (group.main, *group.others.values())]
     for where, key, reason in (*keys.left(found.data, "/"), *keys.left(members)):
         if where:  # a key without a place is init's own translation
             project.notes.append(Note(where, key, reason.why, reason.instead, reason.matters))
     for name, each in found.inactive.items():
         project.notes.append(Note(place(name), name, "its profile is not chosen", f"--profile {each['profiles'][0]}"))
-    for file in [each for each in found.files if ".override." in each and not choices.file]:
+    for file in [each for each in found.files if ".override." in each and not project.choices.file]:
         why = "is merged, as Compose does; it may be meant for development"
         project.notes.append(Note("", file, why, f"--file {shlex.quote(found.files[0])} leaves it out"))
     _unread(project, found, members)
 
 
-def _unread(project: Project, found: compose.Application, members: Sequence[Data]) -> None:
+def _unread(project: Project, found: Application, members: Sequence[Data]) -> None:
     unread = [each for each in project.folder.files if each not in found.files]
     if others := [each for each in unread if re.fullmatch(r".*compose[^/]*(?:/[^/]*)?\.ya?ml", each)]:
         project.notes.append(Note("", ", ".join(others[:8]), "not read", "--file FILE takes another compose file"))

@@ -87,8 +87,7 @@ def divided(draft: Draft, words: Sequence[str]) -> list[str]:
     *before, last = (steps(words[2]) if is_script(words) else []) or [""]
     where = place(words[-1]) if words else ""
     # A migration gets no volumes, so SQLite must be migrated where it runs.
-    has_database = any(each["type"] in ("postgres", "mysql") for each in draft.resources.values())
-    moved = [each for each in before if has_database and MIGRATION.search(each)]
+    moved = [each for each in before if draft.has(*connections.DATABASES) and MIGRATION.search(each)]
     building = [each for each in before if _OF_THE_BUILD.search(each) and each not in moved]
     for found in filter(None, map(_OF_THE_BUILD.search, building)):
         if found[0] not in draft.image.steps:

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.comp
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Folder, joined, place
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import Passwords
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import COMPOSE_FILES
 
@@ -53,8 +53,8 @@ def read(folder: Folder, files: Sequence[str], profiles: Sequence[str], hidden: 
     if not services:
         raise InvalidInput(f"{files[0]} has no services; list them below `services:`, or remove the file")
     known = {each for service in services.values() for each in listed(service.get("profiles"))}
-    if unknown := sorted(set(profiles) - known):
-        raise InvalidInput(f"there is no profile `{unknown[0]}`; {did_you_mean(unknown[0], known) or 'leave it out'}")
+    for profile in profiles:
+        one_of("profile", profile, known)
     example = "" if profiles or values else interpolation.example(folder, joined(base, ".env"))
     settings = interpolation.variables(folder, example, hidden) if example else values
     chosen = set(profiles or settings.get("COMPOSE_PROFILES", "").replace(" ", "").split(","))
@@ -107,7 +107,7 @@ class _Reader:
             for item in layer.data.pop("include", []):
                 data = merged(data, self._included(item, base, values))
             for name in layer.data.get("services", {}):
-                layer.data["services"][name] = self._extended(layer, name, base, values, ())
+                layer.data["services"][name] = self._extended(layer, name, values, ())
             _drop(data, layer.replaces)
             data = merged(data, layer.data)
         for service in data.get("services", {}).values():
@@ -130,14 +130,7 @@ class _Reader:
         defaults = self.values(own, [joined(base, each) for each in listed(item.get("env_file"))])
         return self.project(files, own, {**defaults, **values})
 
-    def _extended(
-        self,
-        layer: compose_file.Layer,
-        name: str,
-        base: str,
-        values: Mapping[str, str],
-        seen: tuple[str, ...],
-    ) -> Data:
+    def _extended(self, layer: compose_file.Layer, name: str, values: Mapping[str, str], seen: tuple[str, ...]) -> Data:
         service: Data = merged(None, layer.data["services"][name])
         if not (extends := service.pop("extends", None)):
             return service
@@ -149,6 +142,6 @@ class _Reader:
             raise InvalidInput(f"{where}: {name} extends itself in the end; remove one `extends`")
         if other not in (known := home.data.get("services", {})):
             raise InvalidInput(f"{where}: there is no service `{other}` to extend; {did_you_mean(other, known)}")
-        parent = self._extended(home, other, base, values, (*seen, f"{where} {name}"))
+        parent = self._extended(home, other, values, (*seen, f"{where} {name}"))
         _drop(parent, [path[2:] for path in layer.replaces if path[:2] == ("services", name)])
         return dict(merged(parent, service))

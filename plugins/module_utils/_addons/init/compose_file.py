@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 Data = dict[str, Any]
 SCHEMA = Path(__file__).with_name("compose-spec") / "compose-spec.json"
 _TAGS = ("!reset", "!override")
-QUOTED = re.compile(r"(?<=alias )'.*'|(?<=anchor )'.*'|(?<=handle )'.*'|(?<=the tag )\S+|`!\S+`|`.*`(?= is not)")
+_QUOTED = re.compile(r"(?<=alias )'.*'|(?<=anchor )'.*'|(?<=handle )'.*'|(?<=the tag )\S+|`!\S+`|`.*`(?= is not)")
 """A password that begins with `*` or `!` is taken for a name, which the message would show."""
 _KINDS = {"object": "a map of keys", "array": "a list"}
 
@@ -47,10 +47,14 @@ def schema() -> Data:
 
 def read(folder: Folder, file: str, base: str, values: Mapping[str, str], hidden: Passwords) -> list[Layer]:
     """Return each document of a file. ``base``: the folder from which its paths count. ``values``: those of .env."""
-    documents, problems = parse_all(folder.text(file), file, APPLICATION, _TAGS)
+    return [_layer(document, base, values, hidden) for document in parsed(folder.text(file), file, _TAGS)]
+
+
+def parsed(text: str, file: str, tags: tuple[str, ...] = ()) -> list[Document]:
+    documents, problems = parse_all(text, file, APPLICATION, tags)
     if problems:
-        raise refuse([replace(each, message=QUOTED.sub("(not shown)", each.message)) for each in problems])
-    return [_layer(document, base, values, hidden) for document in documents]
+        raise refuse([replace(each, message=_QUOTED.sub("(not shown)", each.message)) for each in problems])
+    return documents
 
 
 def _layer(document: Document, base: str, values: Mapping[str, str], hidden: Passwords) -> Layer:

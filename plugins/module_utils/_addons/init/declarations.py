@@ -118,22 +118,18 @@ def _is_declared(declared: Declared, command: str | Sequence[str] | None) -> boo
     return False
 
 
-def for_each(declared: Declared, groups: Sequence[Group]) -> dict[Group, Declared]:
-    """Give the declaration to the service that it is about, and an empty one to the others."""
-    first = next(iter(declared.services), None)
-    if first:
-        owner = next((group for group in groups if first in (group.name, *group.others)), groups[0])
-    else:
-        built = [group for group in groups if group.draft.source.below]
-        owner = next((group for group in built if group.draft.source.below == "."), (built or groups)[0])
-    return {group: declared if group is owner else Declared() for group in groups}
+def owner(declared: Declared, groups: Sequence[Group]) -> Group:
+    """Return the service that the declaration is about."""
+    if first := next(iter(declared.services), None):
+        return next((group for group in groups if first in (group.name, *group.others)), groups[0])
+    built = [group for group in groups if group.draft.source.below]
+    return next((group for group in built if group.draft.source.below == "."), (built or groups)[0])
 
 
-def prepare(group: Group, declared: Declared) -> None:
+def prepare(group: Group) -> None:
     """Add to a service, before its image and its ports are known."""
-    draft, main = group.draft, group.main
+    draft, main, declared = group.draft, group.main, group.declared
     group.serves = group.serves or declared.serves
-    group.replicas = next((scale.replicas or 0 for name, scale in declared.scales.items() if name == "web"), 0)
     for name, line in list(group.procfile.items()):
         if _is_declared(declared, line) or (name == "release" and "migrate" in declared.services):
             draft.note(line.where, name, f"{declared.files[0]} has this process, too")
@@ -150,9 +146,9 @@ def prepare(group: Group, declared: Declared) -> None:
         main.setdefault("healthcheck", declared.additions["healthcheck"])
 
 
-def connect(group: Group, declared: Declared) -> None:
+def connect(group: Group) -> None:
     """Set the variables that lead to resources, and to the service itself."""
-    draft = group.draft
+    draft, declared = group.draft, group.declared
     for server in connections.needed(draft) if declared.services and draft.source.below else ():
         if not needs.server_like(draft.project, server.type):
             draft.project.servers.append(server)
@@ -187,9 +183,9 @@ def _own_address(draft: Draft, declared: Declared, name: str, value: str) -> str
     return former.sub(lambda host: f"${{resources.dns.{'url' if host[1] else 'host'}}}", escaped(value))
 
 
-def finish(group: Group, declared: Declared) -> None:
+def finish(group: Group) -> None:
     """Add what refers to the processes of a described service, and the open questions."""
-    draft = group.draft
+    draft, declared = group.draft, group.declared
     draft.lasting |= declared.lasting
     for name, scale in declared.scales.items():
         process = draft.ours.get("processes", {}).get(label(name, 20))

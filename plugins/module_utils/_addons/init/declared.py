@@ -15,9 +15,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.fold
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK, mark, unmarked
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
 
-ROLLING = "an update is rolling, and is undone if it fails"
-STEPS = "for steps, metadata.slipway.rollout: {strategy: canary}"
-FIXED_TIMES = "the times of a probe are fixed"
 BY_GATEWAY = "the gateway ends TLS, and spreads the requests"
 NO_BUILDPACKS = "the image is built from a Containerfile"
 _A_PROCESS = "add metadata.slipway.processes: {NAME: {command: [PROGRAM]}}"

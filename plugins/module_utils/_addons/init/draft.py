@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.pass
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.source import Source
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.slugs import slug
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
 
@@ -180,6 +181,14 @@ class Draft:
         """Mark a line of score.yaml, in the file and in the output. A wrong guess must fail loudly; else ask."""
         if all(marked.at != at for marked in self.guesses):
             self.guesses.append(Guess(at, what, why))
+
+    def lines_of_variable(self, name: str, value: str) -> Data:
+        return lines(("containers", self.container_name, "variables", name), value)
+
+    def may_have(self, *keys: str) -> bool:
+        """Tell whether `metadata.slipway` has one of these keys, or gets it by an answer."""
+        added = [below(answer.lines, *SLIPWAY) for question in self.questions for answer in question.answers]
+        return any(key in settings for settings in (self.ours, *added) for key in keys)
 
     def is_set(self, variable: str) -> bool:
         return variable in self.variables or variable in self.given

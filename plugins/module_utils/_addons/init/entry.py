@@ -9,15 +9,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.compose_file import QUOTED
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.compose_file import parsed
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Note
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Word, place
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import Reason
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse_all
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, path_text, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION
 
 _UNKNOWN = Reason("", "init does not know this key, so it is left out", matters=True)
 _COMPUTED = Reason("", "a template computes it, and init runs none", "its result in the file, and repeat init", True)
@@ -128,10 +126,9 @@ def _first_place(value: Any) -> str:
 
 def words_of(text: str, file: str) -> Any:
     """Parse YAML or JSON; None if it is empty. Each key and single value becomes a ``Word``, as it is written."""
-    documents, problems = parse_all(text, file, APPLICATION)
-    problems += [second.at_value((), "begins a second document", "keep one") for second in documents[1:]]
-    if problems:
-        raise refuse([replace(problem, message=QUOTED.sub("(not shown)", problem.message)) for problem in problems])
+    documents = parsed(text, file)
+    if documents[1:]:
+        raise refuse([second.at_value((), "begins a second document", "keep one") for second in documents[1:]])
 
     def word(written: str, path: KeyPath) -> Word:
         return Word(written, f"{file}:{documents[0].place(path).key.line}")

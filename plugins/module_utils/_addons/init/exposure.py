@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draf
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Folder, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK, unmarked
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.service import Group
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_off, is_on
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 
 _FRONTS = (r"front(?:end)?|client|ui|www|site", r"web(?:app)?|app(?:lication)?", r"api|back(?:end)?|server")
@@ -209,9 +210,9 @@ def ask_if_public(draft: Draft, reasons: Sequence[str], waiver: Data | None = No
 def ask_about_headers(draft: Draft) -> None:
     """A program that takes the user's name from a header needs a proxy that checks it. That may be in no file."""
     settings = {name: value.lower() for name, value in draft.given.items() if _LOGIN_BY_HEADER.search(name)}
-    switches = [name for name, value in settings.items() if value in ("true", "1", "yes", "on")]
+    switches = [name for name, value in settings.items() if is_on(value)]
     headers = [name for name, value in settings.items() if _NAME_HEADER.fullmatch(value)]
-    is_switched_off = any(value in ("false", "0", "no", "off") for value in settings.values())
+    is_switched_off = any(map(is_off, settings.values()))
     headers_in_use = [] if is_switched_off else headers
     names = switches or headers_in_use
     if draft.routed and names:

@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.decl
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Note
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.entry import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Folder, Word, joined
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import Reason, below
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import FIXED_TIMES, ROLLING, STEPS, Reason, below
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
 NAME = "fly.toml"
@@ -30,8 +30,8 @@ REASONS = (
     Reason("restart", "a container is always restarted"),
     Reason(
         below("deploy", "strategy max_unavailable wait_timeout") + "experimental.auto_rollback",
-        declared.ROLLING,
-        declared.STEPS,
+        ROLLING,
+        STEPS,
     ),
     Reason(
         "deploy.release_command_timeout deploy.release_command_vm",
@@ -50,7 +50,7 @@ REASONS = (
         "the pods keep running",
         "replicas: NUMBER in the inventory's item",
     ),
-    Reason(below(_CHECKS, "interval timeout restart_limit"), declared.FIXED_TIMES),
+    Reason(below(_CHECKS, "interval timeout restart_limit"), FIXED_TIMES),
     Reason(below(_CHECKS, "tls_skip_verify tls_server_name name"), "a probe has no name, and verifies no certificate"),
     Reason(below(_CHECKS, "method headers headers.*"), "a probe sends GET, without a login", matters=True),
     Reason(

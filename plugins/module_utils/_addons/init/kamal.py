@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.decl
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Note, Project
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.entry import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Folder, Word, joined, place
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import Reason, below
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import FIXED_TIMES, ROLLING, STEPS, Reason, below
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK, unmarked
 from ansible_collections.slipway.platform.plugins.module_utils._base import networks
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -40,7 +40,7 @@ REASONS = (
     ),
     Reason("output hooks_output secrets_path", "only Kamal needs it"),
     Reason("aliases", "is for people", "./slipway local run SERVICE -- COMMAND"),
-    Reason("boot readiness_delay deploy_timeout", declared.ROLLING, declared.STEPS),
+    Reason("boot readiness_delay deploy_timeout", ROLLING, STEPS),
     Reason("logging servers.*.logging", "the platform keeps the standard output", "./slipway local logs"),
     Reason("asset_path servers.*.asset_path", "during an update, each pod has only the files of its own version"),
     Reason("error_pages_path", "the gateway has its own error pages"),
@@ -54,7 +54,7 @@ REASONS = (
         below(_PROXIES, "healthcheck.interval healthcheck.timeout")
         + "healthcheck.interval healthcheck.max_attempts healthcheck.cord healthcheck.log_lines "
         + "healthcheck.exposed_port",
-        declared.FIXED_TIMES,
+        FIXED_TIMES,
     ),
     Reason("traefik", "the gateway and a route take its place, without its rules", matters=True),
     Reason("builder.pack", declared.NO_BUILDPACKS),

@@ -32,6 +32,9 @@ class Reason:
 _OF_THE_BUILDER = """
 ssh additional_contexts network entitlements platforms privileged extra_hosts isolation shm_size ulimits
 """
+ROLLING = "an update is rolling, and is undone if it fails"
+STEPS = "for steps, metadata.slipway.rollout: {strategy: canary}"
+FIXED_TIMES = "the times of a probe are fixed"
 _RESERVED = "deploy.resources.reservations"
 REASONS = (
     Reason("/version", "Compose ignores it, too"),
@@ -41,17 +44,13 @@ REASONS = (
     Reason("/networks networks", "network policies follow from the resources"),
     Reason("depends_on.*.restart depends_on.*.required", "services start together, so retry the connection"),
     Reason(below("ports", "name mode host_ip app_protocol"), "the gateway publishes the ports"),
-    Reason(below("healthcheck", "interval timeout retries"), "the times of a probe are fixed"),
+    Reason(below("healthcheck", "interval timeout retries"), FIXED_TIMES),
     Reason(
         "pull_policy pull_refresh_after",
         "images.lock.yml notes the digest",
         "./slipway local deploy --refresh all",
     ),
-    Reason(
-        below("deploy", "update_config rollback_config"),
-        "an update is rolling, and is undone if it fails",
-        "for steps, metadata.slipway.rollout: {strategy: canary}",
-    ),
+    Reason(below("deploy", "update_config rollback_config"), ROLLING, STEPS),
     Reason("logging attach", "the platform keeps the standard output", "./slipway local logs"),
     Reason("stdin_open tty", "a service has no terminal", "./slipway local shell"),
     Reason("develop", "it is for development", "./slipway local deploy releases a change"),

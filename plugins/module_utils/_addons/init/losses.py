@@ -57,7 +57,7 @@ def ask_about_source(draft: Draft) -> None:
     for where, match in draft.source.lines_with(_IN_THE_SOURCE):
         change = Answer("Yes", do="remove that line, and create the tables in metadata.slipway.migrate")
         if match[0].startswith("ddl-auto"):
-            change = Answer("Yes", lines((*CONTAINER, "variables", "SPRING_JPA_HIBERNATE_DDL_AUTO"), "update"))
+            change = Answer("Yes", draft.lines_of_variable("SPRING_JPA_HIBERNATE_DDL_AUTO", "update"))
         text = "Does the program empty its database when it starts?"
         draft.question(Topic.DATA, text, f"{where} has `{match[0]}`", Answer("No"), change)
 

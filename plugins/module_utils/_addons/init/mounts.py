@@ -181,7 +181,7 @@ def check_sqlite(draft: Draft) -> None:
     """Call it after all other questions: the answer must fit a process that one of them adds."""
     if _ask_about_files(draft):
         return
-    stores = any(each["type"] in ("postgres", "mysql", "volume") for each in draft.resources.values())
+    stores = draft.has("postgres", "mysql", "volume")
     named = "sqlite" in repr([draft.variables, draft.image.variables]).lower() + draft.source.packages
     if not draft.source.below or stores or not (named or draft.source.file_with(r"[\"'/.]sqlite|import sqlite3")):
         return
@@ -235,11 +235,8 @@ def _lines_of_a_volume(draft: Draft, name: str, path: str) -> Data:
 
 
 def _may_have_several_pods(draft: Draft) -> bool:
-    answers = [answer for question in draft.questions for answer in question.answers]
-    settings = [draft.ours, *(answer.lines.get("metadata", {}).get("slipway", {}) for answer in answers)]
     is_asked = any(question.topic is Topic.PROCESSES for question in draft.questions)
-    has_processes = any(given.keys() & {"processes", "cron"} for given in settings)
-    return is_asked or has_processes or draft.item.get("replicas", 1) > 1
+    return is_asked or draft.may_have("processes", "cron") or draft.item.get("replicas", 1) > 1
 
 
 def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:

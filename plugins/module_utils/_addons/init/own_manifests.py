@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init impo
     variables,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import CONTAINER, SLIPWAY, Data, Draft, Project, lines
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import SLIPWAY, Data, Draft, Project, lines
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.manifest_files import Candidate
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.rendered import Rendered
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.source import Source as Program
@@ -45,7 +45,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 
 _OF_A_WORKLOAD = ("Service", "ConfigMap", "PersistentVolumeClaim", "HorizontalPodAutoscaler", "PodDisruptionBudget")
 _REPLACED = ("Namespace", "PersistentVolume", "ServiceMonitor", "PodMonitor", "Certificate", "NetworkPolicy")
@@ -324,15 +324,6 @@ def _make_safe(draft: Draft, found: Rendered, own: Sequence[Found]) -> None:
     if draft.source.below:
         known_keys.ask(draft)
     own_commands.ask(draft, found, own)
-    draft.questions = [_for_container(question, draft.container_name) for question in draft.questions]
-
-
-def _for_container(question: Question, name: str) -> Question:
-    def renamed(answer: Answer) -> Answer:
-        container = below(answer.lines, *CONTAINER)
-        return replace(answer, lines={**answer.lines, "containers": {name: container}}) if container else answer
-
-    return replace(question, answers=tuple(map(renamed, question.answers)))
 
 
 def _name_the_choice(draft: Draft, found: Rendered, candidate: Candidate) -> None:

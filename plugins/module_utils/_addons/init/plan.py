@@ -12,9 +12,9 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init import application, inventory, promotion, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init import application, inventory, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import Choices
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Draft, Guess, Note, Project, label
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Draft, Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Folder, joined
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK, unmarked
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
@@ -31,8 +31,7 @@ class Plan:
     """``new``: texts by path, in the order in which to write them. ``kept``: files that exist.
 
     ``edit``: the inventory's file and its new text. ``by_hand``: the items that could not be added to it.
-    ``secrets``: service and name of each that people must set. ``public``: the services with a route.
-    ``questions``, ``guesses``: each with its service. ``tests``: how each service can pass the gate `tested`.
+    ``drafts``: the services whose score.yaml is that of init.
     """
 
     new: dict[Path, str]
@@ -40,12 +39,8 @@ class Plan:
     items: list[Data]
     edit: tuple[Path, str] | None
     by_hand: list[Data]
-    secrets: list[tuple[str, str]]
     notes: list[Note]
-    public: list[str]
-    questions: list[tuple[str, Question]]
-    guesses: list[tuple[str, Guess]]
-    tests: list[str]
+    drafts: list[Draft]
 
 
 Ask = Callable[[str, Question], Answer | None]
@@ -64,7 +59,7 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
         for draft in drafts:
             _hide_passwords(draft)
         planned = _plan(project_dir, environment, project, drafts)
-        if not ask or not planned.questions:  # nobody answers for a result that is refused
+        if not ask or not any(draft.questions for draft in planned.drafts):  # nobody answers for a refused result
             return planned
         for draft in drafts:
             if not project.folder.has(joined(draft.folder, FILE_NAME)):
@@ -122,30 +117,9 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         missing,
         (listing.path, text) if listing and text else None,
         [] if text else missing,
-        _secrets(same),
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
-        _routed(same),
-        _questions(same),
-        _guesses(same),
-        promotion.advice(same),
+        same,
     )
-
-
-def _routed(drafts: Sequence[Draft]) -> list[str]:
-    """An answer may have added a route."""
-    return [draft.name for draft in drafts if "dns" in score_text.data(draft).get("resources", {})]
-
-
-def _secrets(drafts: Sequence[Draft]) -> list[tuple[str, str]]:
-    return [(each.name, name) for each in drafts for name in score_text.to_set(each)]
-
-
-def _questions(drafts: Sequence[Draft]) -> list[tuple[str, Question]]:
-    return [(draft.name, question) for draft in drafts for question in draft.questions]
-
-
-def _guesses(drafts: Sequence[Draft]) -> list[tuple[str, Guess]]:
-    return [(draft.name, guess) for draft in drafts for guess in draft.guesses]
 
 
 def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init import commands, images, known_keys
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import CONTAINER, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Draft
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import place
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.source import Source
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.steps import look_at_mode, of_start, reached
@@ -154,7 +154,7 @@ def _ask_about_mode(draft: Draft, start: str) -> None:
         defaults += [(where, "SPRING_PROFILES_ACTIVE") for where, _ in draft.source.lines_with(_PROFILE)]
     for where, name in defaults:
         if not draft.is_set(name) and draft.is_for_production(where):
-            change = Answer("Yes", lines((*CONTAINER, "variables", name), "production"))
+            change = Answer("Yes", draft.lines_of_variable(name, "production"))
             evidence = f"{where} chooses a mode for development, and no file sets {name}"
             draft.question(Topic.DEBUG, f"Must {name} name another mode?", evidence, change, fine)
     if _PROFILE.search(start):
@@ -185,4 +185,4 @@ def _switch_off(draft: Draft, expression: str) -> Answer | None:
     value = (draft.given | draft.variables).get(name)
     is_on = bool(_ON_BY_DEFAULT.search(expression)) if value is None else takes_any_text and bool(value)
     off = "" if takes_any_text else "0" if "int(" in expression else "False"
-    return Answer("Yes", lines((*CONTAINER, "variables", name), off)) if is_on else None
+    return Answer("Yes", draft.lines_of_variable(name, off)) if is_on else None

@@ -4,17 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init import commands
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Draft
 
 
-def advice(drafts: Sequence[Draft]) -> list[str]:
-    return [line for draft in drafts for line in _of_a_service(draft)]
-
-
-def _of_a_service(draft: Draft) -> list[str]:
+def advice(draft: Draft) -> list[str]:
     declared_tests = draft.project.tests
     smoke = "metadata.slipway.smoke: {command: [PROGRAM, check]}, which runs in a pod with the service's resources"
     if not draft.source.below:

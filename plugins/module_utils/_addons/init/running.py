@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init impo
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import place
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import LEFT
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.keys import FIXED_TIMES
 
 _MEMORY = {"Java": "768Mi", "Node": "512Mi", "Python": "512Mi", "Ruby": "512Mi", "PHP": "512Mi"}
 """Compose sets no limit, and the platform's 256Mi are too few for these."""
@@ -118,7 +118,7 @@ def _of_a_request(draft: Draft, request: Data) -> Data:
 def probes(draft: Draft, service: Data) -> None:
     check = {**draft.image.health, **service.get("healthcheck", {})}
     for key in sorted(draft.image.health.keys() & {"interval", "timeout", "retries"}):
-        draft.note(place(listed(draft.image.health["test"])[0]), f"HEALTHCHECK --{key}", LEFT[f"healthcheck.{key}"].why)
+        draft.note(place(listed(draft.image.health["test"])[0]), f"HEALTHCHECK --{key}", FIXED_TIMES)
     found = probe(draft, check) or ({} if check else _usual(draft))
     if not found and draft.listens and all(protocol == "UDP" for _, protocol in draft.listens):
         draft.ask(
@@ -129,7 +129,7 @@ def probes(draft: Draft, service: Data) -> None:
         )
         draft.listens = []
     elif not found and draft.routed:
-        line = f"readinessProbe: {{httpGet: {{path: {draft.source.health or '/PATH'}, port: {draft.listens[0][0]}}}}}"
+        line = f"readinessProbe: {{httpGet: {{path: /PATH, port: {draft.listens[0][0]}}}}}"
         draft.note(draft.name, "a probe", "no file has one, so a pod gets requests as soon as its port is open", line)
     if found:
         draft.container["readinessProbe"] = found

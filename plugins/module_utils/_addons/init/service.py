@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init impo
     steps,
     variables,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.declared import Declared
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import SLIPWAY, Data, Draft, label
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Word, place
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values as rules
@@ -36,7 +37,7 @@ _OF_A_PROCESS = ("user", "tmpfs", "configs", "secrets", "annotations")
 class Group:
     """``main``: a service of a compose file. ``others``: those with its image. ``serves``: it needs a route.
 
-    ``replicas``: the number that another file declares, or 0.
+    ``declared``: from the files of other platforms, if they are about this service.
     """
 
     draft: Draft
@@ -46,7 +47,7 @@ class Group:
     serves: bool = False
     start: list[str] = field(default_factory=list)
     name: str = ""
-    replicas: int = 0
+    declared: Declared = field(default_factory=Declared)
 
 
 def prepare(group: Group) -> None:
@@ -253,9 +254,9 @@ def _procfile(group: Group) -> None:
 
 def _finish(group: Group) -> None:
     draft, main = group.draft, group.main
-    kinds = {each["type"] for each in draft.resources.values()}
-    if kinds & {"postgres", "mysql"} and "migrate" not in draft.ours and not prisma.migrate(draft):
-        _usual_migration(draft, 0 if draft.has("volume") else group.replicas)
+    if draft.has("postgres", "mysql") and "migrate" not in draft.ours and not prisma.migrate(draft):
+        replicas = next((scale.replicas or 0 for name, scale in group.declared.scales.items() if name == "web"), 0)
+        _usual_migration(draft, 0 if draft.has("volume") else replicas)
     started = repr([draft.ours, _program(draft, main)])
     if re.search(r"\b(?:p?np[mx]|yarn)\b", started) and "HOME" not in draft.image.variables:
         draft.variables.setdefault("HOME", "/tmp")  # they write there at each start

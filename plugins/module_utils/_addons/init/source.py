@@ -46,7 +46,6 @@ _PORT = re.compile(
 _COMMENT = re.compile(r"(?<!\S)(?:#|//).*|<!--(?s:.*?)(?:-->|\Z)")
 _EXAMPLE = re.compile(r"example|sample")
 _LONGEST = 500  # longer lines are generated
-_HEALTH = re.compile(r"[\"'](?:GET )?(/(?:api/)?(?:readyz|ready|healthz|health|healthcheck|up))/?[\"']")
 
 
 @dataclass(frozen=True)
@@ -133,11 +132,6 @@ class Source:
     def port(self) -> int:
         found = Counter(int(each) for text in self.code.values() for each in _PORT.findall(text) if int(each) < 65536)
         return found.most_common(1)[0][0] if found else 0
-
-    @cached_property
-    def health(self) -> str:
-        """A path that may answer a probe. A router may put a prefix before it."""
-        return next((found[1] for text in self.code.values() if (found := _HEALTH.search(text))), "")
 
     def shows_port_in(self, variable: str) -> bool:
         """Tell whether a default in the code, or a file of variables, gives it a value of the form `host:port`."""

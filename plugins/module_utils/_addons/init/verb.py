@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init import inventory, plan, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init import inventory, plan, promotion, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE, Choices
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Note
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -110,16 +110,20 @@ def _contents(planned: plan.Plan) -> Iterator[str]:
 
 
 def _notes(found: plan.Plan, environment: str) -> Iterator[str]:
-    secrets = [f"  ./slipway {environment} secret set {shlex.join(each)}" for each in found.secrets]
-    guesses = [f"  {service}: {guess.what}: {guess.why}" for service, guess in found.guesses]
+    drafts = found.drafts
+    public = [each.name for each in drafts if "dns" in score_text.data(each).get("resources", {})]  # also by an answer
+    names = [shlex.join((each.name, name)) for each in drafts for name in score_text.to_set(each)]
+    secrets = [f"  ./slipway {environment} secret set {name}" for name in names]
+    guesses = [f"  {each.name}: {guess.what}: {guess.why}" for each in drafts for guess in each.guesses]
+    tests = [f"  {line}" for each in drafts for line in promotion.advice(each)]
     parts = {
-        "Public; anyone who reaches the gateway can open:": [f"  {name}.<slipway_domain>" for name in found.public],
-        _OPEN: [line for service, question in found.questions for line in _question(service, question)],
+        "Public; anyone who reaches the gateway can open:": [f"  {name}.<slipway_domain>" for name in public],
+        _OPEN: [line for each in drafts for question in each.questions for line in _question(each.name, question)],
         "Guessed, and marked in score.yaml:": guesses,
         "Set these secrets; their values were not copied:": secrets,
         "Check before you deploy:": list(_listed([each for each in found.notes if each.matters])),
         "Not carried over, or changed:": list(_listed([each for each in found.notes if not each.matters])),
-        "Before a promotion: the gate `tested` asks for a test result.": [f"  {line}" for line in found.tests],
+        "Before a promotion: the gate `tested` asks for a test result.": tests,
         "init only reads files, so it may have missed something. Ask yourself:": _UNSEEN if found.new else [],
     }
     return (line for title, lines in parts.items() if lines for line in ("", title, *lines))

@@ -33,7 +33,7 @@ _NONE = Answer("No, the program does that work itself, or has none")
 
 def ask(drafts: Sequence[Draft]) -> None:
     """Any process of the application, and any service without a port, may be the worker."""
-    has_process = any("processes" in draft.ours or _has_left_one_out(draft) for draft in drafts)
+    has_process = any(draft.may_have("processes") for draft in drafts)  # a question about one stands for this one
     has_service_without_port = len(drafts) > 1 and any(not draft.listens for draft in drafts)
     if has_process or has_service_without_port:
         return
@@ -52,12 +52,6 @@ def _works_in_puma(draft: Draft) -> bool:
     """Tell whether the variable is set by which the server loads Solid Queue. An application may have renamed it."""
     switches = re.findall(r"\w*SOLID_QUEUE_IN_PUMA", draft.source.text("config/puma.rb")) or ["SOLID_QUEUE_IN_PUMA"]
     return any(draft.variables.get(name, "").lower() not in ("", "false", "0") for name in switches)
-
-
-def _has_left_one_out(draft: Draft) -> bool:
-    """The question about that process stands for this one."""
-    answers = (answer for question in draft.questions for answer in question.answers)
-    return any("processes" in answer.lines.get("metadata", {}).get("slipway", {}) for answer in answers)
 
 
 def _question(draft: Draft, sign: str, command: str) -> None:

@@ -94,11 +94,11 @@ DOUBTS = [
     ("processes", {"requirements.txt": "celery==5.5.0"}),
     ("processes", {"package.json": '{"scripts": {"worker": "node w.js"}}'}),
     ("processes", compose(tick={"build": ".", "command": "crond -f"})),
+    ("processes", compose(css={"build": {"dockerfile": "other"}, "volumes": [".:/app"]}) | {"other": DOCKERFILE}),
 ]
 PLAIN = [
     {},
     {"prisma/seed.ts": 'bcrypt.hash("hunter22", 10)', "build.env": f"API_SECRET={'X' * 30}\n"},
-    compose(css={"build": {"dockerfile": "other"}, "volumes": [".:/app"], "command": "run"}) | {"other": DOCKERFILE},
     {"config/deploy.yml": "service: shop\nimage: a/shop\nservers: [192.0.2.1]\nenv:\n  secret: [A_KEY]\n"},
     {"config/a.yml": "secret-key: ${JWT_SECRET:abcdefg}\n", "a.js": "process.env.GITHUB_CLIENT_SECRET"},
     compose(db={"image": "postgres", "ports": ["5432:5432"]}, jobs={"build": ".", "command": "celery worker"}),
