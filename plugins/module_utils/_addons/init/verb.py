@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init import inventory, plan, promotion, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE, Choices
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Note
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Draft, Note
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
@@ -112,15 +112,13 @@ def _contents(planned: plan.Plan) -> Iterator[str]:
 def _notes(found: plan.Plan, environment: str) -> Iterator[str]:
     drafts = found.drafts
     public = [each.name for each in drafts if "dns" in score_text.data(each).get("resources", {})]  # also by an answer
-    names = [shlex.join((each.name, name)) for each in drafts for name in score_text.to_set(each)]
-    secrets = [f"  ./slipway {environment} secret set {name}" for name in names]
     guesses = [f"  {each.name}: {guess.what}: {guess.why}" for each in drafts for guess in each.guesses]
     tests = [f"  {line}" for each in drafts for line in promotion.advice(each)]
     parts = {
         "Public; anyone who reaches the gateway can open:": [f"  {name}.<slipway_domain>" for name in public],
-        _OPEN: [line for each in drafts for question in each.questions for line in _question(each.name, question)],
+        _OPEN: list(_questions(drafts)),
         "Guessed, and marked in score.yaml:": guesses,
-        "Set these secrets; their values were not copied:": secrets,
+        "Set these secrets; their values were not copied:": _secrets(drafts, environment),
         "Check before you deploy:": list(_listed([each for each in found.notes if each.matters])),
         "Not carried over, or changed:": list(_listed([each for each in found.notes if not each.matters])),
         "Before a promotion: the gate `tested` asks for a test result.": tests,
@@ -129,9 +127,17 @@ def _notes(found: plan.Plan, environment: str) -> Iterator[str]:
     return (line for title, lines in parts.items() if lines for line in ("", title, *lines))
 
 
-def _question(service: str, question: Question) -> list[str]:
-    answers = [f"    {_answer(answer)}" for answer in question.answers]
-    return [f"  {service}: {question.text} ({question.topic.value})", f"    because {question.evidence}", *answers]
+def _secrets(drafts: Sequence[Draft], environment: str) -> list[str]:
+    names = [shlex.join((draft.name, name)) for draft in drafts for name in score_text.to_set(draft)]
+    return [f"  ./slipway {environment} secret set {name}" for name in names]
+
+
+def _questions(drafts: Sequence[Draft]) -> Iterator[str]:
+    for draft in drafts:
+        for question in draft.questions:
+            yield f"  {draft.name}: {question.text} ({question.topic.value})"
+            yield f"    because {question.evidence}"
+            yield from (f"    {_answer(answer)}" for answer in question.answers)
 
 
 def _listed(notes: Sequence[Note]) -> Iterator[str]:
