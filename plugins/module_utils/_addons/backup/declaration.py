@@ -80,10 +80,10 @@ def has_backups(environment: EnvironmentLike) -> bool:
 def saves_files(environment: EnvironmentLike) -> bool:
     """Tell whether pods must run restic. Without them, a first run need not build its image."""
     settings = environment.settings.slipway_backups
-    parts = [part for role, declared in environment.results.owned("backups") if role != "backup" for part in declared if part.get("kind") != "postgres"]
-    parts += claims_in(settings)
+    targets = [target for role, declared in environment.results.owned("backups") if role != "backup" for target in declared if target.get("kind") != "postgres"]
+    targets += claims_in(settings)
     has_charts = bool(velero.view(environment)["namespaces"])  # only the cluster knows whether they have claims
-    return bool(settings) and (has_charts or any(not part.get("dispensable") for part in parts))
+    return bool(settings) and (has_charts or any(not target.get("dispensable") for target in targets))
 
 
 def unsaved(environment: EnvironmentLike) -> str:

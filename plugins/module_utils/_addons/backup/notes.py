@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.docu
 GROUP, _NAME = "rebuild", "notes"
 FORMAT = stored.Format("notes on the saved state")
 SECRETS, RELEASES = "the secrets", "the history of releases"
-"""These can be lost like parts. No part has a space in its name."""
+"""These can be lost like targets. No target has a space in its name."""
 
 
 @dataclass(frozen=True)
@@ -24,8 +24,8 @@ class Plan:
 
     ``parts``: by name. ``server``: those of them that return with their whole server, before it starts. ``recovers``: the role of that server must fill
     its volume, unless that has data. ``over``: the saved secrets and records replace those that exist. ``fresh``: the cluster had no data. ``swap``: the
-    name of the swap for the other parts. ``keeps``: some of those had data before, which stays as a copy. ``restored``: all data is back.
-    ``early``: the name of the swap for the parts whose copies were made before any service stopped.
+    name of the swap for the other targets. ``keeps``: some of those had data before, which stays as a copy. ``restored``: all data is back.
+    ``early``: the name of the swap for the targets whose copies were made before any service stopped.
     """
 
     history: str

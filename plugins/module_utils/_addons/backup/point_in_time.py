@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import POINT_NAME, Kept, Point, Target
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import POINT_NAME, Kept, Point, RestoreTo
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
@@ -32,32 +32,34 @@ def written(moment: datetime) -> str:
     return moment.astimezone(UTC).isoformat().replace("+00:00", "Z")
 
 
-def target(wanted: RecoveryTarget, kept: Kept, part: str) -> Target:
+def restore_to(wanted: RecoveryTarget, kept: Kept, target_name: str) -> RestoreTo:
     """Return the state to restore. Without an archived log, a moment means the last point before it."""
     if not kept.points and not kept.span:
-        raise InvalidInput(f"the backup storage has no backup of {part}")
+        raise InvalidInput(f"the backup storage has no backup of {target_name}")
     if wanted == LATEST:
         return None if kept.span else kept.points[-1]
     if isinstance(wanted, str):
         if named := [point for point in kept.points if point.name == wanted]:
             return named[-1]
         names = list(dict.fromkeys(point.name for point in reversed(kept.points) if point.name))
-        raise InvalidInput(f"{part} has no restore point {wanted}; " + (f"its newest restore points are {', '.join(names[:5])}" if names else FORMS))
+        raise InvalidInput(f"{target_name} has no restore point {wanted}; " + (f"its newest restore points are {', '.join(names[:5])}" if names else FORMS))
     if kept.span and kept.span[0] <= wanted <= kept.span[1]:
         return wanted
     # Past the end of a log, an older point would drop writes in silence.
     earlier = [point for point in kept.points if point.at <= wanted and not (kept.span and wanted > kept.span[1])]
     if not earlier:
         first, last = bounds(kept)
-        raise InvalidInput(f"{written(wanted)} is outside the kept range of {part}, {written(first)} to {written(last)}; choose a moment in it, or latest")
+        raise InvalidInput(
+            f"{written(wanted)} is outside the kept range of {target_name}, {written(first)} to {written(last)}; choose a moment in it, or latest"
+        )
     return earlier[-1]
 
 
 def bounds(kept: Kept) -> tuple[datetime, datetime]:
-    """Return the first and the last moment of a part that has a backup."""
+    """Return the first and the last moment of a target that has a backup."""
     moments = [*(point.at for point in kept.points), *(kept.span or ())]
     return min(moments), max(moments)
 
 
-def time_of(chosen: Target, kept: Kept) -> datetime:
+def time_of(chosen: RestoreTo, kept: Kept) -> datetime:
     return chosen.at if isinstance(chosen, Point) else chosen or bounds(kept)[1]

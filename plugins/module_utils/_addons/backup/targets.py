@@ -1,8 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of an environment that hold data, their points in the store, and the steps that each kind of part offers.
+"""Backup targets, their restore points in the store, and the steps that each kind of target offers.
 
-Playbooks know no kind: they take the parts from the roles' results and call the steps of ``Kind``.
+A target is one thing that is saved and restored, such as a database or a volume. Stored data and fields call it "part".
+Playbooks know no kind: they take the targets from the roles' results and call the steps of ``Kind``.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ KINDS = {
     "mysql": "files.kinds:Mysql",
     "redis": "files.kinds:Redis",
 }
-"""The class of each kind, below this package. It takes a ``BackupContext``, and is imported when a part needs it."""
+"""The class of each kind, below this package. It takes a ``BackupContext``, and is imported when a target needs it."""
 
 POINT_NAME = re.compile(r"[a-z][a-z0-9-]{0,62}")
 """A name begins with a letter, so that it is never a moment. PostgreSQL allows 63 bytes."""
@@ -37,19 +38,19 @@ POINT_NAME = re.compile(r"[a-z][a-z0-9-]{0,62}")
 _NAMED = 5
 _T = TypeVar("_T")
 
-OF_USERS = "backup"
-"""The role whose result has the declarations of the inventory."""
+INVENTORY_ROLE = "backup"
+"""The role whose result lists the targets that the inventory declares, in ``slipway_backups.claims``."""
 
 LABEL = re.compile(r"[a-z][a-z0-9]{0,15}")
-"""The caller names each copy of a part, such as ``old261226123300``. A kind derives the names of databases, claims and folders from the label."""
+"""The caller names each copy of a target, such as ``old261226123300``. A kind derives the names of databases, claims and folders from the label."""
 
 
 @dataclass(frozen=True)
 class BackupTarget:
-    """An entry of ``backups`` in a role's result.
+    """A database, volume or bucket, as a role declares it in the list ``backups`` of its result.
 
-    ``name``: unique in the environment; for a resource, the name of its binding. ``services``: all that use the part, from the key ``services`` or
-    ``service``. ``dispensable``: the reason why nobody saves it. ``declared``: the whole entry, with the keys that only its kind knows.
+    ``name``: unique in the environment; for a resource, the name of its binding. ``services``: all that use the target, from the key ``services`` or
+    ``service``. ``dispensable``: the reason why nobody saves it. ``declared``: the whole declaration, with the keys that only its kind knows.
     """
 
     name: str
@@ -81,29 +82,35 @@ class BackupTarget:
 
 
 def declared(results: Mapping[str, Mapping[str, Any]]) -> list[BackupTarget]:
-    """Return the parts in the results of all roles, also the dispensable ones. Entries for one shared resource become one part."""
+    """Return the targets in the results of all roles, also the dispensable ones. A resource that services share is one target."""
     found: dict[tuple[str, str, str], BackupTarget] = {}
     for role, result in sorted(results.items()):
-        for entry in result.get("backups") or ():
-            part = BackupTarget.of(entry, role)
-            if first := found.get(key := (part.kind, part.namespace, part.name)):
-                part = BackupTarget.of({**first.declared, "services": {*first.services, *part.services}}, first.role)
-            found[key] = part
-    return _as_users_say(list(found.values()))
+        for declaration in result.get("backups") or ():
+            target = BackupTarget.of(declaration, role)
+            if first := found.get(key := (target.kind, target.namespace, target.name)):
+                target = BackupTarget.of({**first.declared, "services": {*first.services, *target.services}}, first.role)
+            found[key] = target
+    return _with_inventory_overrides(list(found.values()))
 
 
-def _as_users_say(parts: Sequence[BackupTarget]) -> list[BackupTarget]:
-    """Let the inventory's entry for a claim change the role's part on that claim, instead of adding a second one. PostgreSQL is always saved."""
-    wishes = {(part.namespace, part.claim): part for part in parts if part.role == OF_USERS and part.claim}
-    owned = {(part.namespace, part.claim) for part in parts if part.role != OF_USERS}
+def _with_inventory_overrides(targets: Sequence[BackupTarget]) -> list[BackupTarget]:
+    """Where a role and the inventory declare the same claim, keep one target: the role's, with the inventory's keys.
+
+    The inventory can't override the role postgres, whose data is always saved.
+    """
+    from_inventory = [target for target in targets if target.role == INVENTORY_ROLE]
+    overrides = {(target.namespace, target.claim): target for target in from_inventory if target.claim}
+    claims_of_roles = {(target.namespace, target.claim) for target in targets if target.role != INVENTORY_ROLE}
     found = []
-    for part in parts:
-        wish = wishes.get(place := (part.namespace, part.claim))
-        if wish and part.role != OF_USERS and part.role != "postgres":
-            changes = {key: wish.declared.get(key) for key in ("dispensable", "user", "may_be_empty", "may_change")}
-            found.append(BackupTarget.of({**part.declared, **changes, "kind": part.kind or wish.kind, "services": part.services or wish.services}, part.role))
-        elif part is not wish or place not in owned:
-            found.append(part)
+    for target in targets:
+        claim = (target.namespace, target.claim)
+        override = overrides.get(claim)
+        if override and target.role != INVENTORY_ROLE and target.role != "postgres":
+            changes = {key: override.declared.get(key) for key in ("dispensable", "user", "may_be_empty", "may_change")}
+            changes |= {"kind": target.kind or override.kind, "services": target.services or override.services}
+            found.append(BackupTarget.of({**target.declared, **changes}, target.role))
+        elif target is not override or claim not in claims_of_roles:
+            found.append(target)
     return found
 
 
@@ -143,7 +150,7 @@ class Changed:
 
 @dataclass(frozen=True)
 class Point:
-    """A state of a part in the store. ``name``: empty for a scheduled backup. ``id``: the kind's own. ``size``: bytes, 0 if unknown.
+    """A state of a target in the store. ``name``: empty for a scheduled backup. ``id``: the kind's own. ``size``: bytes, 0 if unknown.
 
     ``fingerprint``: of exactly this state; ``save`` fills it if it is asked to prove.
     """
@@ -173,20 +180,26 @@ class Kept:
 
 @dataclass(frozen=True)
 class Survey:
-    """The state of a part's older backups. ``damage``: listings still promise these. ``lost``: see ``Kept``."""
+    """The state of a target's older backups.
+
+    ``damage``: a sentence for each backup that is still listed, but can't be restored. ``lost``: see ``Kept``.
+    """
 
     coverage: Coverage
     damage: Sequence[str] = ()
     lost: Sequence[str] = ()
 
 
-Target = Point | datetime | None
-"""A point of ``Kept.points``; a moment in ``Kept.span``; or None for all that the store has. ``point_in_time.target`` chooses it."""
+RestoreTo = Point | datetime | None
+"""The state to restore: a point of ``Kept.points``, a moment in ``Kept.span``, or None for the latest in the store.
+
+``point_in_time.restore_to`` chooses it.
+"""
 
 
 @dataclass(frozen=True)
 class Copy:
-    """Data of a part that no service uses: restored, or kept by a swap.
+    """Data of a target that no service uses: restored, or kept by a swap.
 
     ``namespace``: empty beside the live data. ``where``: for people, such as "the database hello_db.old261226123300". ``at``: the moment that a restored
     copy shows. ``access``: in another namespace, the way to it: ``claim``, or the keys of the binding that differ, such as ``host``.
@@ -215,51 +228,53 @@ class BackupContext:
 
 
 class Kind(Protocol):
-    """Each step can be repeated after a kill. Steps take several parts where one server holds them, and answer in the same order."""
+    """Each step can be repeated after a kill. Steps take several targets where one server holds them, and answer in the same order."""
 
     stops_services: bool
-    """Whether the part's services must be stopped during ``swap``. The caller stops and starts them; a kind restarts only its own server."""
+    """Whether the target's services must be stopped during ``swap``. The caller stops and starts them; a kind restarts only its own server."""
 
-    def save(self, parts: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
-        """Save now, and return when the point is in the store. It needs no file that was not just written or read.
+    def save(self, targets: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+        """Make a restore point called ``name`` for each target, and return once the store has them.
 
-        ``quick``: spend no time on older backups. ``prove``: add fingerprints. With both, for a drill, make no backup.
+        A point depends only on files that this call wrote or checked, so damage in older backups can't spoil it.
+        ``quick``: skip the check of older backups. ``prove``: give each point the fingerprint of its data.
+        A drill sets both. Then no new backup is made, since the drill must test those that exist.
         """
 
-    def kept(self, parts: Sequence[BackupTarget], *, flush: bool = True, exact: bool = False) -> list[Kept]:
+    def kept(self, targets: Sequence[BackupTarget], *, flush: bool = True, exact: bool = False) -> list[Kept]:
         """Ask the store. A span ends as late as possible: if the live server answers, let it archive its log first, unless ``flush`` is off.
 
         ``exact``: look for gaps in the log, which takes a listing of all its segments.
         """
 
-    def survey(self, parts: Sequence[BackupTarget], namespace: str, /) -> list[Survey]:
+    def survey(self, targets: Sequence[BackupTarget], namespace: str, /) -> list[Survey]:
         """Read the older backups, and restore one of them into ``namespace``. Repair nothing, and leave nothing."""
 
-    def restore(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str = "") -> list[Copy]:
+    def restore(self, targets: Sequence[BackupTarget], restore_to: RestoreTo, label: str, namespace: str = "") -> list[Copy]:
         """Restore from the store alone, beside the live data or into ``namespace``, which exists. No service can read the copy, and it saves nothing.
 
-        Replace a copy with this label. Fail unless the target is reached. Several parts come together only with a target that they share.
+        Replace a copy with this label. Fail unless ``restore_to`` is reached. Several targets come together only if they share it.
         """
 
-    def finish(self, part: BackupTarget, copy: Copy, /) -> Copy:
+    def finish(self, target: BackupTarget, copy: Copy, /) -> Copy:
         """Take a copy in another namespace through the further steps of a restore beside the live data."""
 
-    def fingerprint(self, part: BackupTarget, copy: Copy | None = None) -> Fingerprint:
+    def fingerprint(self, target: BackupTarget, copy: Copy | None = None) -> Fingerprint:
         """Count and hash a copy, or the live data. Raise NotFound if that does not exist."""
 
-    def check(self, part: BackupTarget, copy: Copy) -> list[str]:
+    def check(self, target: BackupTarget, copy: Copy) -> list[str]:
         """Return the damage that a fingerprint does not show, such as a broken index."""
 
-    def swap(self, part: BackupTarget, label: str, keep_as: str) -> None:
+    def swap(self, target: BackupTarget, label: str, keep_as: str) -> None:
         """Make the copy ``label`` the live data, for today's logins, and keep the live data as the copy ``keep_as``. Delete nothing.
 
         Called again with the same labels, finish the swap, or do nothing if it is done. A kept copy can be swapped in like a restored one.
         """
 
-    def copies(self, part: BackupTarget) -> list[Copy]:
+    def copies(self, target: BackupTarget) -> list[Copy]:
         """List the copies beside the live data, also unfinished ones."""
 
-    def discard(self, part: BackupTarget, copy: Copy) -> None:
+    def discard(self, target: BackupTarget, copy: Copy) -> None:
         """Delete a copy, if it exists, and all that ``restore`` made for it."""
 
 
@@ -269,21 +284,21 @@ def kind_of(name: str, context: BackupContext) -> Kind:
     return kind
 
 
-def by_kind(parts: Iterable[BackupTarget], context: BackupContext) -> list[tuple[Kind, list[BackupTarget]]]:
-    """Group the parts that are saved, in the order of ``KINDS``."""
-    saved = [part for part in parts if not part.dispensable]
-    return [(kind_of(name, context), same) for name in KINDS if (same := [part for part in saved if part.kind == name])]
+def by_kind(targets: Iterable[BackupTarget], context: BackupContext) -> list[tuple[Kind, list[BackupTarget]]]:
+    """Group the targets that are saved, in the order of ``KINDS``."""
+    saved = [target for target in targets if not target.dispensable]
+    return [(kind_of(name, context), same) for name in KINDS if (same := [target for target in saved if target.kind == name])]
 
 
-def kept_of(parts: Iterable[BackupTarget], context: BackupContext, exact: bool = False) -> dict[str, Kept]:
-    """Ask the store about each part that is saved, by its name."""
-    asked = ((same, kind.kept(same, exact=exact)) for kind, same in by_kind(parts, context))
-    return {part.name: kept for same, found in asked for part, kept in zip(same, found, strict=True)}
+def kept_of(targets: Iterable[BackupTarget], context: BackupContext, exact: bool = False) -> dict[str, Kept]:
+    """Ask the store about each target that is saved, by its name."""
+    asked = ((same, kind.kept(same, exact=exact)) for kind, same in by_kind(targets, context))
+    return {target.name: kept for same, found in asked for target, kept in zip(same, found, strict=True)}
 
 
-def fingerprint_of(kind: Kind, part: BackupTarget, copy: Copy) -> Fingerprint:
+def fingerprint_of(kind: Kind, target: BackupTarget, copy: Copy) -> Fingerprint:
     """Read the data of a copy only once."""
-    return kind.fingerprint(part, copy) if copy.fingerprint is None else copy.fingerprint
+    return kind.fingerprint(target, copy) if copy.fingerprint is None else copy.fingerprint
 
 
 def listed(names: Sequence[str], count: int = 0) -> str:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carry a part whose data is on a claim into a new claim of another environment."""
+"""Carry a target whose data is on a claim into a new claim of another environment."""
 
 from __future__ import annotations
 
@@ -23,22 +23,24 @@ _CARRY = ("python3", "-B", "-m", program.__name__)
 def carry(origin: BackupContext, context: BackupContext, step: Step, label: str) -> None:
     (theirs, _), (ours, live) = _opened(origin, step.source), _opened(context, step.part)
     exchange.begin_copy(ours.jobs.client, step.part, label, step.part.namespace, claims.shape(live)["spec"])
-    with ours.jobs.holding(step.part, ours.on_copy(step.part, label, step.part.namespace, {}), label) as target:
+    with ours.jobs.holding(step.part, ours.on_copy(step.part, label, step.part.namespace, {}), label) as receiver:
         with (
             theirs.jobs.holding(step.source, theirs.source(step.source), f"for{label}") as source,
             source.output(f"reading {step.part.name} in {origin.environment}", [*_CARRY, "send"], []) as stream,
         ):
-            _feed(target, f"writing the copy of {step.part.name}", "receive", iter(partial(stream.read, MIB), b""))
+            _feed(receiver, f"writing the copy of {step.part.name}", "receive", iter(partial(stream.read, MIB), b""))
         if step.mask:
-            _feed(target, f"the mask of {step.part.name}", "mask", [step.mask.encode()])
+            _feed(receiver, f"the mask of {step.part.name}", "mask", [step.mask.encode()])
     exchange.end_copy(ours.jobs.client, step.part, label, step.part.namespace, {})
 
 
-def _opened(context: BackupContext, part: BackupTarget) -> tuple[Volume, Object]:
-    kind = kind_of(part.kind, context)
+def _opened(context: BackupContext, target: BackupTarget) -> tuple[Volume, Object]:
+    kind = kind_of(target.kind, context)
     assert isinstance(kind, Volume)
-    if not (claim := kind.jobs.client.get(CLAIM, part.namespace, part.claim)):
-        raise NotFound(f"{context.environment} has no claim {part.namespace}/{part.claim}: run site.yml there, or name {part.name} in slipway_clone.leave")
+    if not (claim := kind.jobs.client.get(CLAIM, target.namespace, target.claim)):
+        raise NotFound(
+            f"{context.environment} has no claim {target.namespace}/{target.claim}: run site.yml there, or name {target.name} in slipway_clone.leave"
+        )
     return kind, claim
 
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether an environment takes the data of another, which parts it takes, and how each is masked."""
+"""Decide whether an environment takes the data of another, which targets it takes, and how each is masked."""
 
 from __future__ import annotations
 
@@ -43,9 +43,9 @@ def check_allowed(environment: str, source: str, settings: Mapping[str, Any]) ->
         )
 
 
-def masks(settings: Mapping[str, Any], parts: Sequence[BackupTarget], project_dir: Path) -> dict[str, str]:
-    """Read the masks. A misspelt name would let data through unmasked, so each must be that of a part."""
-    names = {part.name for part in parts}
+def masks(settings: Mapping[str, Any], targets: Sequence[BackupTarget], project_dir: Path) -> dict[str, str]:
+    """Read the masks. A misspelt name would let data through unmasked, so each must be that of a target."""
+    names = {target.name for target in targets}
     for key in _KEYS:
         if unknown := [str(name) for name in settings[key] if name not in names]:
             raise InvalidInput(f"slipway_clone.{key} names {unknown[0]!r}, which is no backup target of this environment; {did_you_mean(unknown[0], names)}")
@@ -54,7 +54,7 @@ def masks(settings: Mapping[str, Any], parts: Sequence[BackupTarget], project_di
     found = {}
     for name, file in settings["masks"].items():
         with wrong_at(f"slipway_clone.masks.{name}"):
-            if any(part.name == name and part.kind == "redis" for part in parts):
+            if any(target.name == name and target.kind == "redis" for target in targets):
                 raise InvalidInput("the files of Redis can't be masked; to keep its data out, name it in slipway_clone.leave")
             if not isinstance(file, str) or not (path := project_dir / Path(file).expanduser()).is_file():
                 raise InvalidInput(f"{file!r} is no file; write the path of a script, from {project_dir}")
@@ -65,16 +65,18 @@ def masks(settings: Mapping[str, Any], parts: Sequence[BackupTarget], project_di
 
 
 def steps(wanted: Sequence[BackupTarget], offered: Sequence[BackupTarget], scripts: Mapping[str, str], leave: Sequence[str]) -> tuple[list[Step], list[str]]:
-    """Pair the parts by name. Return also a line for each part that stays as it is."""
-    sources = {(part.name, family(part)): part for part in offered if not part.dispensable}
+    """Pair the targets by name. Return also a line for each target that stays as it is."""
+    sources = {(target.name, family(target)): target for target in offered if not target.dispensable}
     found, lines = [], []
-    for part in wanted:
-        if part.dispensable:
+    for target in wanted:
+        if target.dispensable:
             continue
-        if part.name in leave or (part.name, family(part)) not in sources:
-            lines.append(f"{part.name} stays as it is: " + ("slipway_clone.leave names it" if part.name in leave else "the source has no such backup target"))
+        if target.name in leave or (target.name, family(target)) not in sources:
+            lines.append(
+                f"{target.name} stays as it is: " + ("slipway_clone.leave names it" if target.name in leave else "the source has no such backup target")
+            )
         else:
-            found.append(Step(sources[part.name, family(part)], part, scripts.get(part.name, "")))
+            found.append(Step(sources[target.name, family(target)], target, scripts.get(target.name, "")))
     return found, lines
 
 
@@ -92,10 +94,10 @@ def check_exposure(found: Sequence[Step], unmasked: Sequence[str], has_backups: 
     waivers.refuse(problems)
 
 
-def _archives_wal(part: BackupTarget, has_backups: bool) -> bool:
-    if part.kind == "rds":  # whatever the inventory says
+def _archives_wal(target: BackupTarget, has_backups: bool) -> bool:
+    if target.kind == "rds":  # whatever the inventory says
         return True
-    return part.kind == "postgres" and has_backups
+    return target.kind == "postgres" and has_backups
 
 
 def _without_mask(name: str) -> Problem:
@@ -110,8 +112,8 @@ def _masked_too_late(name: str) -> Problem:
     return Problem(name, cause, remedy)
 
 
-def family(part: BackupTarget) -> str:
-    return _ALIKE.get(part.kind, part.kind)
+def family(target: BackupTarget) -> str:
+    return _ALIKE.get(target.kind, target.kind)
 
 
 def action(source: str, found: Sequence[Step]) -> str:

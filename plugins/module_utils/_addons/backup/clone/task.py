@@ -31,9 +31,9 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
     if begun := swaps.interrupted(PLAYBOOK, asked):
         progress(tell.resumed(begun.action, check_mode))
         return Prepared(begun.action, begun.name)
-    parts = declared(context.results)
-    scripts, wanted = plan.masks(params["settings"], parts, project_dir), chosen(parts, params["service"], params["resource"])
-    origin = source.reach(name, project_dir, context, {"backup", "registry", *(part.role for part in parts)})
+    targets = declared(context.results)
+    scripts, wanted = plan.masks(params["settings"], targets, project_dir), chosen(targets, params["service"], params["resource"])
+    origin = source.reach(name, project_dir, context, {"backup", "registry", *(target.role for target in targets)})
     steps, lines = plan.steps(wanted, declared(origin.results), scripts, params["settings"]["leave"])
     if not steps:
         raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))

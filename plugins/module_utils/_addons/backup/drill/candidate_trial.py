@@ -105,12 +105,12 @@ class CandidateTrial:
 
     def _targets_of(self, migration: planned.Migration | None) -> list[BackupTarget]:
         read = {name for _, name in migration.pod.reads} if migration else set()
-        return [part for part in self.copies if part.name in read]
+        return [target for target in self.copies if target.name in read]
 
     def _users(self, trial: Findings) -> list[str]:
         """Return the started services that share the data. A service may have had another name."""
-        using = {name for part in trial.parts for name in part.services}
-        names = {part.name for part in trial.parts}
+        using = {name for target in trial.parts for name in target.services}
+        names = {target.name for target in trial.parts}
         reading = [original for original in self.running.services if names & {name for _, name in original.reads}]
         return [original.name for original in self.running.services if original.name in using or original in reading]
 
@@ -133,24 +133,24 @@ class CandidateTrial:
         migration, released = coming.migrations[trial.service], coming.released
         sandbox_pod_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
         reader = databases.Databases(self.context, self.box.namespace, self.saved, released.servers)
-        with_schema = [part for part in trial.parts if part.kind in databases.KINDS]
-        copies = {part: reader.opened(part, self.copies[part]) for part in with_schema}
+        with_schema = [target for target in trial.parts if target.kind in databases.KINDS]
+        copies = {target: reader.opened(target, self.copies[target]) for target in with_schema}
         with Ticker(self.context.progress).during(f"Migrating the copy for {trial.service}"):
-            before = {part: databases.contents_of(copies[part]) for part in with_schema}
-            for part in with_schema:
-                looking = reader.opened(part, self.copies[part], _LOOK_SECONDS)
-                trial.downtime.watch_locks(looking, before[part].tables)
+            before = {target: databases.contents_of(copies[target]) for target in with_schema}
+            for target in with_schema:
+                looking = reader.opened(target, self.copies[target], _LOOK_SECONDS)
+                trial.downtime.watch_locks(looking, before[target].tables)
             pod = self._run_watched(trial, sandbox_pod_of(migration.pod, migration.seconds), migration, answers)
             if cause := self._failure(pod, trial, migration):
                 trial.fail(cause, coming.lacks([migration.pod]))
                 return
             use = trial.downtime.ask_again
-            after = {part: databases.contents_of(copies[part], before[part].catalog, use) for part in with_schema}
+            after = {target: databases.contents_of(copies[target], before[target].catalog, use) for target in with_schema}
         trial.is_migrated = True
-        for part in with_schema:
-            trial.harms += breaking_changes.of_database(part.name, before[part], after[part])
-            trial.gaps += breaking_changes.gaps(before[part], after[part])
-        others = [part.name for part in trial.parts if part not in with_schema]
+        for target in with_schema:
+            trial.harms += breaking_changes.of_database(target.name, before[target], after[target])
+            trial.gaps += breaking_changes.gaps(before[target], after[target])
+        others = [target.name for target in trial.parts if target not in with_schema]
         trial.gaps += [f"the changes to {listed(others)}"] if others else []
 
     def _run_watched(self, trial: Findings, manifest: Object, migration: planned.Migration, answers: Answers) -> Object:

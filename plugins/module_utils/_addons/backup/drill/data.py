@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prove the parts of a kind: measure their age in the store, restore them, and compare each copy with its source."""
+"""Prove the targets of a kind: measure their age in the store, restore them, and compare each copy with its source."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ class Data:
     copies: dict[BackupTarget, Copy] = field(default_factory=dict)
     surveys: list[Callable[[], None]] = field(default_factory=list)
 
-    def prove(self, kind: Kind, parts: Sequence[Measured]) -> None:
-        present = self._age(kind, parts)
+    def prove(self, kind: Kind, measured: Sequence[Measured]) -> None:
+        present = self._age(kind, measured)
         for number, (point, same) in enumerate(_sharing(self._mark(kind, present))):
             self._restore(kind, point, [each for each, _ in same], f"{LABEL}{number or ''}")
             for each, own in same:
@@ -47,36 +47,36 @@ class Data:
         while self.surveys:
             self.surveys.pop(0)()
 
-    def _age(self, kind: Kind, parts: Sequence[Measured]) -> list[Measured]:
-        """Measure the RPO, and return the parts that the store has. This comes before the mark, which makes a server archive its log at once."""
+    def _age(self, kind: Kind, measured: Sequence[Measured]) -> list[Measured]:
+        """Measure the RPO, and return the targets that the store has. This comes before the mark, which makes a server archive its log at once."""
         kept: Sequence[Kept] = ()
-        with self._step("Reading the backup storage for", "backup", parts):
-            kept = kind.kept([each.part for each in parts], flush=False)
+        with self._step("Reading the backup storage for", "backup", measured):
+            kept = kind.kept([each.part for each in measured], flush=False)
         now = self.outcome.clock.now()
-        for each, its in zip(parts, kept, strict=False):
+        for each, its in zip(measured, kept, strict=False):
             if its.span or its.points:
                 each.logged = its.span is not None
                 each.rpo = max(0.0, (now - (its.span[1] if its.span else its.points[-1].at)).total_seconds())
             else:
                 step = "run `backup.yml`, which saves it or shows why that fails"
                 self.outcome.mark(each.part.name, "backup", Verdict.BAD, [f"the backup storage has no backup of it: {step}"])
-        return [each for each in parts if each.rpo is not None]
+        return [each for each in measured if each.rpo is not None]
 
-    def _mark(self, kind: Kind, parts: Sequence[Measured]) -> list[tuple[Measured, Point]]:
-        """Return a point of each part with the fingerprint of its source. No backup is made: the drill must test those that exist."""
+    def _mark(self, kind: Kind, measured: Sequence[Measured]) -> list[tuple[Measured, Point]]:
+        """Return a point of each target with the fingerprint of its source. No backup is made: the drill must test those that exist."""
         name = f"{LABEL}-{self.outcome.clock.now():%Y%m%d-%H%M%S-%f}"
-        with self._step("Counting the source of", "source", parts):
-            return list(zip(parts, kind.save([each.part for each in parts], name, quick=True, prove=True), strict=True)) if parts else []
+        with self._step("Counting the source of", "source", measured):
+            return list(zip(measured, kind.save([each.part for each in measured], name, quick=True, prove=True), strict=True)) if measured else []
         return []
 
-    def _restore(self, kind: Kind, point: Point, parts: Sequence[Measured], label: str) -> None:
-        for each in parts:
+    def _restore(self, kind: Kind, point: Point, measured: Sequence[Measured], label: str) -> None:
+        for each in measured:
             self.made.callback(self._discard, kind, each.part, label)
         before = self.outcome.recovery
-        with self._step("Restoring", "restore", parts):
+        with self._step("Restoring", "restore", measured):
             with self.outcome.recovering():
-                copies = kind.restore([each.part for each in parts], point, label, self.namespace)
-            for each, copy in zip(parts, copies, strict=True):
+                copies = kind.restore([each.part for each in measured], point, label, self.namespace)
+            for each, copy in zip(measured, copies, strict=True):
                 self.copies[each.part], each.rto = copy, self.outcome.recovery - before
 
     def _finish(self, kind: Kind, each: Measured) -> None:
@@ -87,9 +87,9 @@ class Data:
                 self.copies[each.part] = kind.finish(each.part, self.copies[each.part])
             each.rto = restoring + self.outcome.recovery - before
 
-    def _survey(self, kind: Kind, parts: Sequence[Measured]) -> None:
-        with self._step("Reading the older backups of", "older", parts):
-            for each, found in zip(parts, kind.survey([each.part for each in parts], self.namespace), strict=True):
+    def _survey(self, kind: Kind, measured: Sequence[Measured]) -> None:
+        with self._step("Reading the older backups of", "older", measured):
+            for each, found in zip(measured, kind.survey([each.part for each in measured], self.namespace), strict=True):
                 self.outcome.note(each.part.name, "older", found.coverage, found.damage)
                 self.outcome.mark(each.part.name, "older", Verdict.NOT_YET, found.lost)
 
@@ -106,13 +106,13 @@ class Data:
         with self._step("Checking", "damage", [each]):
             self.outcome.note(each.part.name, "damage", Coverage.of("the structure of the copy"), kind.check(each.part, copy))
 
-    def _discard(self, kind: Kind, part: BackupTarget, label: str) -> None:
-        with self.outcome.checking("cleanup", part.name):
-            kind.discard(part, self.copies.get(part) or Copy(label, self.namespace))
+    def _discard(self, kind: Kind, target: BackupTarget, label: str) -> None:
+        with self.outcome.checking("cleanup", target.name):
+            kind.discard(target, self.copies.get(target) or Copy(label, self.namespace))
 
     @contextmanager
-    def _step(self, doing: str, check: str, parts: Sequence[Measured]) -> Iterator[None]:
-        names = [each.part.name for each in parts]
+    def _step(self, doing: str, check: str, measured: Sequence[Measured]) -> Iterator[None]:
+        names = [each.part.name for each in measured]
         with ExitStack() as stack:
             stack.enter_context(self.outcome.checking(check, *names))
             if names and doing:
@@ -121,7 +121,7 @@ class Data:
 
 
 def _sharing(marked: Sequence[tuple[Measured, Point]]) -> Iterator[tuple[Point, list[tuple[Measured, Point]]]]:
-    """Group the parts whose points are the same one, such as the databases of a server. A single restore serves them all."""
+    """Group the targets whose points are the same one, such as the databases of a server. A single restore serves them all."""
     groups: dict[object, list[tuple[Measured, Point]]] = {}
     for each, point in marked:
         groups.setdefault((point.id, point.name, point.at), []).append((each, point))

@@ -31,20 +31,20 @@ class Databases:
     saved: services.Saved
     servers: Mapping[str, sandbox_pods.Original]
 
-    def opened(self, part: BackupTarget, copy: Copy, seconds: float = _ALL_SECONDS) -> Database:
+    def opened(self, backup_target: BackupTarget, copy: Copy, seconds: float = _ALL_SECONDS) -> Database:
         """``seconds``: for each script."""
-        entries = self.saved.get((self.context.params["services_namespace"], part.name))
+        entries = self.saved.get((self.context.params["services_namespace"], backup_target.name))
         if not entries:
-            raise NotFound(f"the backup storage lacks the login of {part.name}: run `backup.yml`")
+            raise NotFound(f"the backup storage lacks the login of {backup_target.name}: run `backup.yml`")
         user, password, name = (entries[key].decode() for key in _LOGIN)
         run = execute.connect(self.context.kubeconfig)
-        if part.kind == "mysql":
+        if backup_target.kind == "mysql":
             server = self.servers[entries["host"].decode()]
             target = execute.Target(self.namespace, server.pod_name, server.spec["containers"][0]["name"])
             client = mariadb.InPod(target, user, password, name, run, seconds=seconds)
-            return Database(part.name, mariadb.ENGINE, client)
+            return Database(backup_target.name, mariadb.ENGINE, client)
         pod, login = self._way_to(copy)
-        return Database(part.name, postgres.ENGINE, psql.InPod(pod, login.of(user, password, name), run, seconds))
+        return Database(backup_target.name, postgres.ENGINE, psql.InPod(pod, login.of(user, password, name), run, seconds))
 
     def _way_to(self, copy: Copy) -> tuple[psql.Pod, psql.Login]:
         """An instance of RDS is reached from the environment's client pod, which knows its CA."""

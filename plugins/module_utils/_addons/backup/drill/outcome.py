@@ -24,14 +24,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.periods imp
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 
 ENVIRONMENT = "environment"
-"""The subject of the checks that belong to no part and no service."""
+"""The subject of the checks that belong to no target and no service."""
 _NAMED = 3
 _WORDS = {Verdict.BAD: "FAILED", Verdict.UNKNOWN: "UNKNOWN", Verdict.NOT_YET: "see warning", Verdict.GOOD: "good"}
 
 
 @dataclass
 class Measured:
-    """The figures of a part; None until its step has passed. ``logged``: the store has its log, so the objective ``rpo`` applies, and not ``files_rpo``."""
+    """The figures of a target; None until its step has passed. ``logged``: the store has its log, so the objective ``rpo`` applies, and not ``files_rpo``."""
 
     part: BackupTarget
     logged: bool = False
@@ -88,7 +88,7 @@ class Outcome:
 
     @contextmanager
     def checking(self, check: str, *subjects: str) -> Iterator[None]:
-        """Record an error in the block as a failed or unknown check, and go on: a broken part must not hide the state of the others."""
+        """Record an error in the block as a failed or unknown check, and go on: a broken target must not hide the state of the others."""
         try:
             yield
         except SlipwayError as error:
@@ -144,7 +144,7 @@ class Outcome:
 
     @property
     def rto(self) -> float | None:
-        """None unless all parts and services came back: a recovery that fails is not a fast one."""
+        """None unless all targets and services came back: a recovery that fails is not a fast one."""
         back = self.parts and all(each.rto is not None for each in self.parts) and not self.has_failed("start")
         return self.recovery if back else None
 
@@ -191,7 +191,7 @@ class Outcome:
         }
 
     def table(self) -> list[str]:
-        """Return a line for each part, and for each other subject of a check. Then name the gaps."""
+        """Return a line for each target, and for each other subject of a check. Then name the gaps."""
         rows = [(each.part.name, each.part.kind, *_figures(each), self._result(each.part.name)) for each in self.parts]
         others = dict.fromkeys(each.subject for each in self.findings if each.subject not in {ENVIRONMENT, *(row[0] for row in rows)})
         rows += [(subject, "", "", "", "", "", self._result(subject)) for subject in others]

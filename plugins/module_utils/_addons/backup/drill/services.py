@@ -230,7 +230,7 @@ def connect(
     seconds: int,
 ) -> Callable[[Original, int], Object]:
     """Provide the settings and servers of a release. Return the function that creates a sandbox pod with a lifetime."""
-    served = {part.name: copy.access for part, copy in copies.items() if "host" in copy.access}
+    served = {target.name: copy.access for target, copy in copies.items() if "host" in copy.access}
     bindings = [(each, served[name]) for (_, _, name), each in released.settings.items() if name in served]
     reached = [(host_of(binding), access) for binding, access in bindings if host_of(binding)]
     addresses = {name: _address(access) for host, access in reached for name in (host, access["host"])}
@@ -284,7 +284,9 @@ def _decoded(secret: Object) -> dict[str, bytes]:
 
 def _claims(original: Original, copies: Mapping[BackupTarget, Copy]) -> dict[str, str]:
     found = {
-        part.claim: copy.access.get("claim", "") for part, copy in copies.items() if part.namespace == original.namespace and part.claim in original.claims
+        target.claim: copy.access.get("claim", "")
+        for target, copy in copies.items()
+        if target.namespace == original.namespace and target.claim in original.claims
     }
     if missing := sorted(claim for claim, copy in found.items() if not copy):
         raise NotFound(f"the copy of the claim {original.namespace}/{missing[0]} has no claim that {original.name} could mount")

@@ -61,7 +61,7 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
     backend = StateBackend.of(params["home"])
     _check(params)
     outcome = Outcome(given.environment, "person" if given.key else "environment", context.clock, context.clock.now())
-    outcome.parts = [Measured(part) for _, same in by_kind(declared(context.results), context) for part in same]
+    outcome.parts = [Measured(target) for _, same in by_kind(declared(context.results), context) for target in same]
     client = Client.open(context.kubeconfig)
     context = replace(context, store=_store(given, outcome, progress))
     secrets = _look(client, context, backend, params, outcome)
@@ -128,11 +128,11 @@ def _store(given: Given, outcome: Outcome, progress: Progress) -> Store | None:
 def _look(client: Client, context: BackupContext, backend: StateBackend, params: Mapping[str, Any], outcome: Outcome) -> services.Saved:
     """Check that the backups leave out no claim and no secret, and return the saved secrets."""
     secrets: services.Saved = {}
-    parts = declared(context.results)
+    targets = declared(context.results)
     before = changing(backend, backend.store())
     guests = [each["name"] for each in context.results.get("guests", {}).get("environments", ())]
-    namespaces = searched(backend, [*params["own_namespaces"], *(part.namespace for part in parts)], client, guests)
-    unknown = claims.undeclared(client, parts, namespaces)
+    namespaces = searched(backend, [*params["own_namespaces"], *(target.namespace for target in targets)], client, guests)
+    unknown = claims.undeclared(client, targets, namespaces)
     step = f"list it in {NAME}.claims, as saved or as dispensable, and run `site.yml`"
     unsaved = [f"nobody saves the claim {listed(unknown)}: {step}"] if unknown else []
     outcome.note(ENVIRONMENT, "claims", Coverage.of(f"the claims in {listed(namespaces)}"), unsaved)
@@ -232,12 +232,12 @@ class Drill:
 
     def _log_in(self, copies: Mapping[BackupTarget, Copy]) -> None:
         run = execute.connect(self.context.kubeconfig)
-        for part, copy in copies.items():
-            binding = self.secrets.get((self.context.params["services_namespace"], part.name), {})
+        for target, copy in copies.items():
+            binding = self.secrets.get((self.context.params["services_namespace"], target.name), {})
             if binding.get("type") == b"postgresql":
-                with self.outcome.checking("login", part.name):
+                with self.outcome.checking("login", target.name):
                     services.log_in(run, self.box.namespace, copy.access, binding)
-                    self.outcome.note(part.name, "login", Coverage.of("a login with the saved password"))
+                    self.outcome.note(target.name, "login", Coverage.of("a login with the saved password"))
 
     def _start(self, released: services.Released, copies: Mapping[BackupTarget, Copy], fence: Object, seconds: int) -> None:
         self.outcome.images = {each.name: each.spec["containers"][0]["image"] for each in released.services}

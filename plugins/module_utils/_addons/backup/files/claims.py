@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 
 PART = "slipway.platform/part"
-"""Label of all that is made to save or restore a part."""
+"""Label of all that is made to save or restore a target."""
 COPY = "slipway.platform/copy"
 """Label of a claim that holds a restored copy, or the old data."""
 
@@ -102,11 +102,11 @@ def lasting(client: Client, namespace: str | None) -> list[Object]:
     ]
 
 
-def undeclared(client: Client, parts: Sequence[BackupTarget], namespaces: Sequence[str] | None = None) -> list[str]:
-    """Return each claim that no part saves or calls dispensable, as namespace/name. Without ``namespaces``, look in the whole cluster."""
+def undeclared(client: Client, targets: Sequence[BackupTarget], namespaces: Sequence[str] | None = None) -> list[str]:
+    """Return each claim that no target saves or calls dispensable, as namespace/name. Without ``namespaces``, look in the whole cluster."""
     found = [each["metadata"] for namespace in ([None] if namespaces is None else set(namespaces)) for each in lasting(client, namespace)]
     return sorted(
         f"{each['namespace']}/{each['name']}"
         for each in found
-        if not any(part.namespace == each["namespace"] and fnmatchcase(each["name"], part.claim) for part in parts)
+        if not any(target.namespace == each["namespace"] and fnmatchcase(each["name"], target.claim) for target in targets)
     )

@@ -43,66 +43,66 @@ class Plan:
     policies: dict[str, str]
 
 
-def name_of(part: BackupTarget, label: str) -> str:
+def name_of(target: BackupTarget, label: str) -> str:
     """Return the name of the claim of a copy."""
-    return f"{part.name}-{label}"
+    return f"{target.name}-{label}"
 
 
-def begin_copy(client: Client, part: BackupTarget, label: str, namespace: str, spec: Object) -> None:
+def begin_copy(client: Client, target: BackupTarget, label: str, namespace: str, spec: Object) -> None:
     """Create the claim of a copy. No swap takes it before ``end_copy``."""
-    claim = _copy_claim(part, label, namespace, spec)
+    claim = _copy_claim(target, label, namespace, spec)
     client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {_UNFINISHED: "true"}}})
 
 
-def end_copy(client: Client, part: BackupTarget, label: str, namespace: str, annotations: Mapping[str, str]) -> Object:
-    return client.merge(CLAIM, namespace, name_of(part, label), {"metadata": {"annotations": {_UNFINISHED: None, **annotations}}})
+def end_copy(client: Client, target: BackupTarget, label: str, namespace: str, annotations: Mapping[str, str]) -> Object:
+    return client.merge(CLAIM, namespace, name_of(target, label), {"metadata": {"annotations": {_UNFINISHED: None, **annotations}}})
 
 
-def _copy_claim(part: BackupTarget, label: str, namespace: str, spec: Object) -> Object:
-    return CLAIM.manifest(name_of(part, label), namespace, {PART: short(part.name, 63), COPY: label}, spec=spec)
+def _copy_claim(target: BackupTarget, label: str, namespace: str, spec: Object) -> Object:
+    return CLAIM.manifest(name_of(target, label), namespace, {PART: short(target.name, 63), COPY: label}, spec=spec)
 
 
-def pending(client: Client, part: BackupTarget) -> Plan | None:
+def pending(client: Client, target: BackupTarget) -> Plan | None:
     """Return the plan of an exchange that was interrupted."""
-    found = client.get(CONFIG_MAP, part.namespace, name_of(part, "swap"))
-    return Plan(**read_json(found["data"]["plan"], f"the plan of the swap of {part.name}")) if found else None
+    found = client.get(CONFIG_MAP, target.namespace, name_of(target, "swap"))
+    return Plan(**read_json(found["data"]["plan"], f"the plan of the swap of {target.name}")) if found else None
 
 
-def swap(jobs: Jobs, part: BackupTarget, label: str, keep_as: str, saved: Object | None) -> None:
+def swap(jobs: Jobs, target: BackupTarget, label: str, keep_as: str, saved: Object | None) -> None:
     """``saved``: the claim as it was at the backup, in case it is lost."""
     client = jobs.client
-    if earlier := pending(client, part):
-        _carry_out(jobs, part, earlier)
-    live, copy = (client.get(CLAIM, part.namespace, name) for name in (part.claim, name_of(part, label)))
+    if earlier := pending(client, target):
+        _carry_out(jobs, target, earlier)
+    live, copy = (client.get(CLAIM, target.namespace, name) for name in (target.claim, name_of(target, label)))
     if not copy:
         if live and (live["metadata"].get("annotations") or {}).get(SWAPPED) == label:
             return
-        raise NotFound(f"{part.name} has no copy {label}: there is no claim {part.namespace}/{name_of(part, label)}")
-    plan = _plan(client, part, live, copy, keep_as, saved)
-    labels, data = {PART: short(part.name, 63)}, {"plan": json.dumps(asdict(plan))}
-    client.create(CONFIG_MAP, CONFIG_MAP.manifest(name_of(part, "swap"), part.namespace, labels, data=data))
-    _carry_out(jobs, part, plan)
+        raise NotFound(f"{target.name} has no copy {label}: there is no claim {target.namespace}/{name_of(target, label)}")
+    plan = _plan(client, target, live, copy, keep_as, saved)
+    labels, data = {PART: short(target.name, 63)}, {"plan": json.dumps(asdict(plan))}
+    client.create(CONFIG_MAP, CONFIG_MAP.manifest(name_of(target, "swap"), target.namespace, labels, data=data))
+    _carry_out(jobs, target, plan)
 
 
-def _check_swap(client: Client, part: BackupTarget, copy: Object, label: str, keep_as: str) -> None:
+def _check_swap(client: Client, target: BackupTarget, copy: Object, label: str, keep_as: str) -> None:
     if _UNFINISHED in (copy["metadata"].get("annotations") or {}) or not copy["spec"].get("volumeName") or copy["metadata"].get("deletionTimestamp"):
-        raise Conflict(f"the copy {label} of {part.name} is incomplete: restore it again")
-    if client.get(CLAIM, part.namespace, name_of(part, keep_as)):
-        raise Conflict(f"{part.name} has a copy {keep_as} already, so its live data can't be kept under that name: delete the copy first")
-    for pod in _mounting(client, part.namespace, part.claim):
+        raise Conflict(f"the copy {label} of {target.name} is incomplete: restore it again")
+    if client.get(CLAIM, target.namespace, name_of(target, keep_as)):
+        raise Conflict(f"{target.name} has a copy {keep_as} already, so its live data can't be kept under that name: delete the copy first")
+    for pod in _mounting(client, target.namespace, target.claim):
         if not pod["metadata"].get("ownerReferences") and pod["status"]["phase"] == "Running":
-            raise Busy(f"the pod {part.namespace}/{pod['metadata']['name']} uses {part.claim}, and nothing would start it again: delete it first")
+            raise Busy(f"the pod {target.namespace}/{pod['metadata']['name']} uses {target.claim}, and nothing would start it again: delete it first")
 
 
-def _plan(client: Client, part: BackupTarget, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
-    label = copy["metadata"]["name"].removeprefix(name_of(part, ""))
-    _check_swap(client, part, copy, label, keep_as)
+def _plan(client: Client, target: BackupTarget, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
+    label = copy["metadata"]["name"].removeprefix(name_of(target, ""))
+    _check_swap(client, target, copy, label, keep_as)
     notes = claims.shape(live)["metadata"] if live else (saved or {}).get("metadata", {})
-    metadata = notes | {"name": part.claim, "namespace": part.namespace, "annotations": notes.get("annotations", {}) | {SWAPPED: label}}
+    metadata = notes | {"name": target.claim, "namespace": target.namespace, "annotations": notes.get("annotations", {}) | {SWAPPED: label}}
     metadata |= {key: live["metadata"][key] for key in ("managedFields", "ownerReferences") if key in live["metadata"]} if live else {"managedFields": _OURS}
     coming = [claims.shape(copy) | {"metadata": metadata, "spec": _bound(copy)}]
     if live and live["spec"].get("volumeName") and client.get(VOLUME, None, live["spec"]["volumeName"]):
-        coming.append(_copy_claim(part, keep_as, part.namespace, _bound(live)))
+        coming.append(_copy_claim(target, keep_as, target.namespace, _bound(live)))
     volumes = [_volume(client, each) for each in coming]
     leaving = {each["metadata"]["name"]: each["metadata"]["uid"] for each in (copy, live) if each}
     return Plan(label, keep_as, leaving, coming, {each["metadata"]["name"]: each["spec"]["persistentVolumeReclaimPolicy"] for each in volumes})
@@ -112,15 +112,15 @@ def _bound(claim: Object) -> Object:
     return {**claims.shape(claim)["spec"], "volumeName": claim["spec"]["volumeName"]}
 
 
-def _carry_out(jobs: Jobs, part: BackupTarget, plan: Plan) -> None:
-    client, copy = jobs.client, name_of(part, plan.label)
+def _carry_out(jobs: Jobs, target: BackupTarget, plan: Plan) -> None:
+    client, copy = jobs.client, name_of(target, plan.label)
     for volume in plan.policies:
         client.merge(VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": "Retain"}})
-    delete(jobs, part.namespace, copy, plan.leaving[copy])
+    delete(jobs, target.namespace, copy, plan.leaving[copy])
     # Reserved first: whoever creates the live claim again, be it a StatefulSet or site.yml after a kill, gets this volume and no empty one.
     _reserve(client, plan.coming[0])
-    if part.claim in plan.leaving:
-        delete(jobs, part.namespace, part.claim, plan.leaving[part.claim])
+    if target.claim in plan.leaving:
+        delete(jobs, target.namespace, target.claim, plan.leaving[target.claim])
     for claim in plan.coming:
         _reserve(client, claim)
         with suppress(Conflict):
@@ -129,7 +129,7 @@ def _carry_out(jobs: Jobs, part: BackupTarget, plan: Plan) -> None:
         _confirm(jobs, claim)
     for volume, policy in plan.policies.items():
         client.merge(VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": policy}})
-    client.delete(CONFIG_MAP, part.namespace, name_of(part, "swap"))
+    client.delete(CONFIG_MAP, target.namespace, name_of(target, "swap"))
 
 
 def delete(jobs: Jobs, namespace: str, name: str, uid: str) -> None:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Save a part with restic, on schedule or now; list its points; and run the Jobs that restore it."""
+"""Save a target with restic, on schedule or now; list its points; and run the Jobs that restore it."""
 
 from __future__ import annotations
 
@@ -50,9 +50,9 @@ _GONE_SECONDS = 600
 _READ_WHOLE = 1024 * MIB
 
 
-def repository(part: BackupTarget) -> str:
-    """Return the name of a part's repository. Each has its own, so that no job waits for the lock of another, nor can read another's data."""
-    return short(f"{part.kind}-{part.name}", 40)
+def repository(target: BackupTarget) -> str:
+    """Return the name of a target's repository. Each has its own, so that no job waits for the lock of another, nor can read another's data."""
+    return short(f"{target.kind}-{target.name}", 40)
 
 
 def fingerprint_of(items: Mapping[str, Any]) -> Fingerprint:
@@ -64,7 +64,7 @@ def changed_in(record: Mapping[str, Any]) -> Changed:
 
 
 class Jobs:
-    """The Jobs of an environment. Each runs in the namespace of its part, unless another is named."""
+    """The Jobs of an environment. Each runs in the namespace of its target, unless another is named."""
 
     def __init__(self, context: BackupContext) -> None:
         self.context = context
@@ -74,49 +74,49 @@ class Jobs:
         clock = self.context.clock
         return Client.open(self.context.kubeconfig, clock=clock.monotonic, sleep=clock.sleep)
 
-    def scheduled(self, part: BackupTarget, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
-        """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
-        work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
+    def scheduled(self, target: BackupTarget, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
+        """Open the repository to the target's namespace. Return the CronJob with all that it needs, and whether the access changed."""
+        work = self._work_to_save(_scheduled_name(target), target, source, "", check_mode)
         cron_job = manifests.cron_job(work, rpo or self.context.store.given.settings.objectives.files_rpo)
         return [*manifests.needed(work), cron_job], bool(work.access and work.access.changed)
 
-    def save(self, part: BackupTarget, source: Source, name: str) -> Point:
+    def save(self, target: BackupTarget, source: Source, name: str) -> Point:
         """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
-        work = self._work_to_save(f"{_scheduled_name(part)}-{secrets.token_hex(3)}", part, source, name)
+        work = self._work_to_save(f"{_scheduled_name(target)}-{secrets.token_hex(3)}", target, source, name)
         self.until_none(
-            lambda: [each for each in needs.live(self.client, part.namespace, [POD], _saving(part)) if each["spec"].get("nodeName")], manifests.SECONDS
+            lambda: [each for each in needs.live(self.client, target.namespace, [POD], _saving(target)) if each["spec"].get("nodeName")], manifests.SECONDS
         )
         if name:
-            self._restic(part).set_aside()
+            self._restic(target).set_aside()
         # As a Job of the CronJob, it counts as its last success or failure.
-        made = self._run(work, self.client.get(CRON_JOB, part.namespace, _scheduled_name(part)))
-        kept = self.kept(part)
+        made = self._run(work, self.client.get(CRON_JOB, target.namespace, _scheduled_name(target)))
+        kept = self.kept(target)
         if fault := made.get("repaired"):
             outcome = "; ".join(kept.lost) or "no restore point is lost"
-            self.context.progress(f"{part.name}: its repository was damaged, and is repaired; {outcome} ({printable(fault)})")
+            self.context.progress(f"{target.name}: its repository was damaged, and is repaired; {outcome} ({printable(fault)})")
         return next(point for point in kept.points if point.id == made["point"])
 
-    def points(self, part: BackupTarget) -> Sequence[Point]:
-        return self.kept(part).points
+    def points(self, target: BackupTarget) -> Sequence[Point]:
+        return self.kept(target).points
 
-    def kept(self, part: BackupTarget) -> Kept:
-        restic = self._restic(part)
+    def kept(self, target: BackupTarget) -> Kept:
+        restic = self._restic(target)
         snapshots = restic.snapshots() if restic.exists() else []
         found = [
-            Point(part.name, each.at, each.name, each.record, each.size, changed=Changed(each.moving))
+            Point(target.name, each.at, each.name, each.record, each.size, changed=Changed(each.moving))
             for each in points.among(snapshots)  # the record has the names of the changed files
         ]
         gone = [each.name or stamp(each.at) for each in points.lost(snapshots)]
         return Kept(found, lost=[f"damage in the backup storage has taken these restore points: {listed(gone)}"] if gone else [])
 
-    def is_empty(self, part: BackupTarget) -> bool:
-        """Tell whether no job has ever saved the part. This is quicker than restic."""
+    def is_empty(self, target: BackupTarget) -> bool:
+        """Tell whether no job has ever saved the target. This is quicker than restic."""
         store = self.context.store
-        return not store.place.names(f"{store.path(repository(part))}/snapshots")
+        return not store.place.names(f"{store.path(repository(target))}/snapshots")
 
-    def survey(self, part: BackupTarget) -> tuple[Survey, Kept]:
+    def survey(self, target: BackupTarget) -> tuple[Survey, Kept]:
         """Read the repository: a large one in slices, another on each day."""
-        kept, slices = self.kept(part), range(1, health.SLICES + 1)
+        kept, slices = self.kept(target), range(1, health.SLICES + 1)
         large = any(point.size > _READ_WHOLE for point in kept.points)
         number = in_turn(slices, self.context.clock.now()) if large else health.ALL
         points_ = f"{len(kept.points):,} {'point' if len(kept.points) == 1 else 'points'}"
@@ -124,52 +124,52 @@ class Jobs:
         if large:
             read = f"slice {number} of {health.SLICES} of their data"
             coverage = Coverage.of(f"the structure of {points_}", read, without=["the other slices of the older data"])
-        fault = self._restic(part).fault(number)
+        fault = self._restic(target).fault(number)
         step = "Run `backup.yml`, which repairs it, and names the restore points that are lost"
         return Survey(coverage, [f"{fault}. {step}"] if fault else [], kept.lost), kept
 
-    def record(self, part: BackupTarget, point: Point) -> Mapping[str, Any]:
+    def record(self, target: BackupTarget, point: Point) -> Mapping[str, Any]:
         """Return the summary that the job wrote: ``items`` of the source's fingerprint, the ``claim``, and the number of ``moving`` files.
 
         ``changed`` has the first of their names, unless the point is of an earlier release.
         """
-        text = self._restic(part).run("dump", "--no-lock", point.id, f"/{points.RECORD}/{steps.SUMMARY}").stdout
-        found: Mapping[str, Any] = read_json(text, f"the record of {part.name}", KEPT)
+        text = self._restic(target).run("dump", "--no-lock", point.id, f"/{points.RECORD}/{steps.SUMMARY}").stdout
+        found: Mapping[str, Any] = read_json(text, f"the record of {target.name}", KEPT)
         return found
 
-    def last_failure(self, part: BackupTarget) -> str:
-        """Return the error of the part's newest backup that has ended; empty if it succeeded."""
-        ended = [(ready.verdict(each), each["metadata"]) for each in self.client.find(JOB, part.namespace, _saving(part))]
+    def last_failure(self, target: BackupTarget) -> str:
+        """Return the error of the target's newest backup that has ended; empty if it succeeded."""
+        ended = [(ready.verdict(each), each["metadata"]) for each in self.client.find(JOB, target.namespace, _saving(target))]
         ended = [(verdict, job) for verdict, job in ended if verdict.state != "waiting"]
         verdict, job = max(ended, key=lambda each: each[1]["creationTimestamp"], default=(ready.READY, Object()))
         if verdict.state != "failed":
             return ""
-        said = self._result(part.namespace, job["name"]).get("error")
-        return str(said or f"kubectl describe job --namespace={part.namespace} {job['name']} tells why")
+        said = self._result(target.namespace, job["name"]).get("error")
+        return str(said or f"kubectl describe job --namespace={target.namespace} {job['name']} tells why")
 
-    def fetch(self, part: BackupTarget, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
+    def fetch(self, target: BackupTarget, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
         """Restore a point, and compare it with the hashes from its source. Return ``items``, the fingerprint, and ``damage``."""
-        granted = access.grant(self.context.store, namespace or part.namespace, repository(part), read_only=True)
-        return self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "restore", "point": point.id}, granted))
+        granted = access.grant(self.context.store, namespace or target.namespace, repository(target), read_only=True)
+        return self._run(self._work(_name(target, label), namespace or target.namespace, target, source, {"step": "restore", "point": point.id}, granted))
 
-    def fingerprint(self, part: BackupTarget, source: Source, label: str, namespace: str = "") -> Fingerprint:
-        return fingerprint_of(self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "fingerprint"}))["items"])
+    def fingerprint(self, target: BackupTarget, source: Source, label: str, namespace: str = "") -> Fingerprint:
+        return fingerprint_of(self._run(self._work(_name(target, label), namespace or target.namespace, target, source, {"step": "fingerprint"}))["items"])
 
     @contextmanager
-    def holding(self, part: BackupTarget, source: Source, label: str) -> Iterator[Programs]:
+    def holding(self, target: BackupTarget, source: Source, label: str) -> Iterator[Programs]:
         """Yield the way to run programs in a pod that has the data. The pod ends with the block, also after SIGKILL."""
-        work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold", **_may_change(part)})
-        kubectl = Kubectl.find(self.context.kubeconfig, part.namespace, self.context.progress)
+        work = self._work(_name(target, label), target.namespace, target, source, {"step": "hold", **_may_change(target)})
+        kubectl = Kubectl.find(self.context.kubeconfig, target.namespace, self.context.progress)
         delete = shlex.join(kubectl.argv("delete", "job", work.name, "--ignore-not-found", "--cascade=foreground", "--timeout=60s"))
         with afterwards(delete, lambda: self.context.progress(f"the Job {work.name} may still exist; delete it with: {delete}")):
             job = self._start(work)
-            self.until_none(lambda: [] if self.client.find(POD, part.namespace, f"job-name={work.name}") else [job])
-            self.until_ready(pod := self.client.find(POD, part.namespace, f"job-name={work.name}")[0])
-            yield Programs.in_pod(kubectl, Pod(self.context.kubeconfig, part.namespace, pod["metadata"]["name"], CONTAINER))
+            self.until_none(lambda: [] if self.client.find(POD, target.namespace, f"job-name={work.name}") else [job])
+            self.until_ready(pod := self.client.find(POD, target.namespace, f"job-name={work.name}")[0])
+            yield Programs.in_pod(kubectl, Pod(self.context.kubeconfig, target.namespace, pod["metadata"]["name"], CONTAINER))
 
-    def stop(self, part: BackupTarget, label: str, namespace: str = "") -> None:
+    def stop(self, target: BackupTarget, label: str, namespace: str = "") -> None:
         """Delete the Job for a copy, which a killed run may have left."""
-        self._remove(namespace or part.namespace, _name(part, label))
+        self._remove(namespace or target.namespace, _name(target, label))
 
     def until_none(self, find: Callable[[], list[Object]], seconds: float = _GONE_SECONDS) -> None:
         """Wait until a function finds no more objects."""
@@ -186,23 +186,27 @@ class Jobs:
     def until_ready(self, item: Object) -> None:
         wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.context.progress)
 
-    def _restic(self, part: BackupTarget) -> Restic:
-        return Restic(self.context.store, repository(part))
+    def _restic(self, target: BackupTarget) -> Restic:
+        return Restic(self.context.store, repository(target))
 
-    def _work_to_save(self, job: str, part: BackupTarget, source: Source, name: str, check_mode: bool = False) -> Work:
+    def _work_to_save(self, job: str, target: BackupTarget, source: Source, name: str, check_mode: bool = False) -> Work:
         keep = self.context.store.given.settings.keep.total_seconds()
-        task: dict[str, Any] = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
-        task |= _may_change(part)
-        return self._work(job, part.namespace, part, source, task, access.grant(self.context.store, part.namespace, repository(part), check_mode=check_mode))
+        task: dict[str, Any] = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(target.declared.get("may_be_empty"))}
+        task |= _may_change(target)
+        return self._work(
+            job, target.namespace, target, source, task, access.grant(self.context.store, target.namespace, repository(target), check_mode=check_mode)
+        )
 
-    def _work(self, name: str, namespace: str, part: BackupTarget, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
+    def _work(self, name: str, namespace: str, target: BackupTarget, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
         results = self.context.results
         if not (image := results.get("backup", {}).get("image")):
-            raise NotFound(f"{self.context.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run `site.yml`", early=True)
+            raise NotFound(
+                f"{self.context.environment} has no image with restic, which {target.name} needs: set slipway_backups, and run `site.yml`", early=True
+            )
         file = Path(results.get("registry", {}).get("pull_secret_file") or "")
         login = file.read_bytes() if file.is_file() else b""
-        placement = placement_in_set(self.context.params.get("patches"), manifests.SET, _scheduled_name(part))
-        return Work(name, namespace, part.name, source, task, image, login, granted, placement)
+        placement = placement_in_set(self.context.params.get("patches"), manifests.SET, _scheduled_name(target))
+        return Work(name, namespace, target.name, source, task, image, login, granted, placement)
 
     def _start(self, work: Work, cron_job: Object | None = None) -> Object:
         self._remove(work.namespace, work.name)
@@ -247,18 +251,18 @@ class Jobs:
         self.until_none(lambda: self.client.find(POD, namespace, f"{labels.INSTANCE}={name}"))
 
 
-def _may_change(part: BackupTarget) -> dict[str, list[str]]:
-    patterns = part.declared.get("may_change")
+def _may_change(target: BackupTarget) -> dict[str, list[str]]:
+    patterns = target.declared.get("may_change")
     return {"may_change": list(patterns)} if patterns else {}
 
 
-def _scheduled_name(part: BackupTarget) -> str:
-    return short(f"backup-{part.name}", 52)  # the limit for a CronJob
+def _scheduled_name(target: BackupTarget) -> str:
+    return short(f"backup-{target.name}", 52)  # the limit for a CronJob
 
 
-def _saving(part: BackupTarget) -> str:
-    return labels.matching(manifests.saving(part.name))
+def _saving(target: BackupTarget) -> str:
+    return labels.matching(manifests.saving(target.name))
 
 
-def _name(part: BackupTarget, label: str) -> str:
-    return short(f"copy-{part.name}-{label}", 63)
+def _name(target: BackupTarget, label: str) -> str:
+    return short(f"copy-{target.name}-{label}", 63)

@@ -38,7 +38,7 @@ _MINUTES = (1440, 720, 480, 360, 240, 180, 120, 60, 30, 20, 15, 10, 5, 3, 2, 1)
 
 @dataclass(frozen=True)
 class Source:
-    """The data of a part, as a pod sees it.
+    """The data of a target, as a pod sees it.
 
     ``task``: fields of ``pod.steps.Task``. ``identity``: user and groups; empty on OpenShift. ``before``: containers that start before ours, and share
     ``SCRATCH``; if one fails, the Job fails. ``mounts``: of our container. ``beside``: workloads on whose node the pod must run.
@@ -91,9 +91,9 @@ def environment(values: Mapping[str, str]) -> list[Object]:
     return [{"name": name, "value": value.replace("$", "$$")} for name, value in values.items()]
 
 
-def saving(part: str) -> dict[str, str]:
-    """Return the labels of the pods that write to the repository of a part."""
-    return {_SAVES: short(part, 63)}
+def saving(target_name: str) -> dict[str, str]:
+    """Return the labels of the pods that write to the repository of a target."""
+    return {_SAVES: short(target_name, 63)}
 
 
 def schedule(objective: timedelta, name: str) -> str:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module ``backup_jobs``: a CronJob for each part that restic saves."""
+"""The module ``backup_jobs``: a CronJob for each target that restic saves."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.fi
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.manifests import SET, short
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.settings import NAME, Bucket, Claim, Given
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store import identity
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import OF_USERS, BackupTarget, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import INVENTORY_ROLE, BackupTarget, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -42,9 +42,9 @@ _GONE = f"the claim {{}} has backups, but is gone: restore it, or call it dispen
 
 @dataclass(frozen=True)
 class Result:
-    """``backups``: the inventory's declarations, as entries of a role's result. ``scheduled``: the parts that have a CronJob.
+    """``backups``: the inventory's declarations, as entries of a role's result. ``scheduled``: the targets that have a CronJob.
 
-    ``failures``: why parts lack their first restore point. The caller fails for them once it has saved its results.
+    ``failures``: why targets lack their first restore point. The caller fails for them once it has saved its results.
     """
 
     backups: list[dict[str, Any]] = field(default_factory=list)
@@ -67,13 +67,13 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     if option["backups"]:
         given, results = Given.of(option["backups"]), dict(Results.among(option["results"]).by_role)
         entries, warnings = _entries(client, given.settings.claims, results, params.get("chart_namespaces") or ())
-        results[OF_USERS] = {"image": params["image"], "backups": entries}
+        results[INVENTORY_ROLE] = {"image": params["image"], "backups": entries}
         if params["image"]:
             context = replace(context_of(option | {"history": ""}, progress, check_mode=check_mode), results=results)
-            for kind, parts in by_kind(declared(results), context):
-                more, changed = kind.scheduled(parts, check_mode) if hasattr(kind, "scheduled") else ([], False)
+            for kind, targets in by_kind(declared(results), context):
+                more, changed = kind.scheduled(targets, check_mode) if hasattr(kind, "scheduled") else ([], False)
                 objects, granted = objects + more, granted or changed
-                filed += [(kind, part) for part in parts if isinstance(kind, Volume)]
+                filed += [(kind, target) for target in targets if isinstance(kind, Volume)]
         granted |= _retire_roles(client, given, results, check_mode, progress)
     if not objects and not client.get(NAMESPACE, None, params["namespace"]):
         return Result(entries, changed=granted, warnings=warnings)
@@ -111,10 +111,10 @@ def _first_points(
     check_mode: bool,
     progress: Progress,
 ) -> tuple[bool, list[str]]:
-    """Save each new part now: its CronJob may wait for half an hour. Return whether any was saved, and failures."""
+    """Save each new target now: its CronJob may wait for half an hour. Return whether any was saved, and failures."""
 
-    def is_new(kind: Volume, part: BackupTarget) -> bool:
-        claim = client.get(CLAIM, part.namespace, part.claim) if kind.jobs.is_empty(part) else None
+    def is_new(kind: Volume, target: BackupTarget) -> bool:
+        claim = client.get(CLAIM, target.namespace, target.claim) if kind.jobs.is_empty(target) else None
         return bool(claim and claim.get("status", {}).get("phase") == "Bound")
 
     def failure(each: tuple[Volume, BackupTarget]) -> str:
@@ -129,7 +129,7 @@ def _first_points(
     new = [each for each in filed if is_new(*each)]
     if check_mode or not new:
         return bool(new), []
-    with Ticker(progress).during(f"Saving a first restore point of {', '.join(part.name for _, part in new)}"):
+    with Ticker(progress).during(f"Saving a first restore point of {', '.join(target.name for _, target in new)}"):
         failures = client.map(failure, new)
     return not all(failures), list(filter(None, failures))
 
@@ -141,9 +141,9 @@ def _entries(
 
     ``of_charts``: the namespaces in which each claim is saved that nobody names.
     """
-    roles = declared({role: result for role, result in results.items() if role != OF_USERS})
-    # A claim that is lost stays a part, or nobody could restore it.
-    saved = [part for part in declared({OF_USERS: results.get(OF_USERS, {})}) if not part.dispensable]
+    roles = declared({role: result for role, result in results.items() if role != INVENTORY_ROLE})
+    # A claim that is lost stays a target, or nobody could restore it.
+    saved = [target for target in declared({INVENTORY_ROLE: results.get(INVENTORY_ROLE, {})}) if not target.dispensable]
     found: dict[tuple[str, str], dict[str, Any]] = {}
     warnings = []
     for wish in wishes:
@@ -152,7 +152,7 @@ def _entries(
         if not wish.dispensable:
             absent = [name for name in names or [wish.claim] if name not in present and (wish.namespace, name) not in found]
             warnings += [_ABSENT.format(f"{wish.namespace}/{name}") for name in absent]
-        if any((part.role, part.namespace, part.claim) == ("postgres", wish.namespace, wish.claim) for part in roles):
+        if any((target.role, target.namespace, target.claim) == ("postgres", wish.namespace, wish.claim) for target in roles):
             warnings.append(f"{NAME}.claims has no effect on {wish.namespace}/{wish.claim}: pgBackRest always saves PostgreSQL")
         for entry in _of(wish, [*names, wish.claim] if wish.dispensable or "*" not in wish.claim else names):
             found.setdefault((wish.namespace, entry["claim"]), entry)
@@ -173,10 +173,10 @@ def _of_charts(client: Client, namespace: str, saved: Sequence[BackupTarget], kn
     return list(_of(wish, names)), gone
 
 
-def _fitting(wish: Claim, present: set[str], parts: Sequence[BackupTarget]) -> list[str]:
-    """Return the claims that fit a wish, among those that exist and those of parts."""
-    of_parts = {part.claim for part in parts if part.namespace == wish.namespace and part.claim}
-    known = present | {name for name in of_parts if "*" not in name}
+def _fitting(wish: Claim, present: set[str], targets: Sequence[BackupTarget]) -> list[str]:
+    """Return the claims that fit a wish, among those that exist and those of targets."""
+    of_targets = {target.claim for target in targets if target.namespace == wish.namespace and target.claim}
+    known = present | {name for name in of_targets if "*" not in name}
     return sorted(name for name in known if fnmatchcase(name, wish.claim))
 
 

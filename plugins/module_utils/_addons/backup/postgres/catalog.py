@@ -16,7 +16,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import availability
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.point_in_time import written
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Kept, Point, Target
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.targets import Kept, Point, RestoreTo
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 
@@ -132,12 +132,12 @@ class Catalog:
         """Return the damage that is news. pgBackRest names the backups on a damaged base only in some of its runs."""
         return damaged - self.lost - {each.label for each in self.backups if self.has_lost(each)}
 
-    def kept(self, part: str, end: datetime | None = None) -> Kept:
+    def kept(self, target_name: str, end: datetime | None = None) -> Kept:
         """``end``: the newest heartbeat in the store, if the server could tell. Otherwise it is shortly before the newest segment was written."""
         if not self.backups:
             return Kept()
-        points = [Point(part, each.at, "", each.label, each.size) for each in self.backups]
-        points += [Point(part, each.at, each.name, each.id) for each in self.marks if self._bases(each)]
+        points = [Point(target_name, each.at, "", each.label, each.size) for each in self.backups]
+        points += [Point(target_name, each.at, each.name, each.id) for each in self.marks if self._bases(each)]
         first, last = self.backups[0].at, end or self.newest()[1].ended - 2 * _SECOND
         return Kept(sorted(points, key=lambda point: point.at), (first, max(first, last)))
 
@@ -145,15 +145,17 @@ class Catalog:
         """Return the log that the server wrote last."""
         return self.live_at(None)
 
-    def plan(self, target: Target) -> Plan:
-        """Raise ``NotFound`` if no backup leads to the target."""
-        if isinstance(target, Point):
-            return self._to_point(target)
-        era, timeline = self.live_at(target)
-        bases = [each for each in self._until(target) if self.eras[each.era] is era and timeline.follows(each)]
-        if target is None:
+    def plan(self, restore_to: RestoreTo) -> Plan:
+        """Raise ``NotFound`` if no backup leads to ``restore_to``."""
+        if isinstance(restore_to, Point):
+            return self._to_point(restore_to)
+        era, timeline = self.live_at(restore_to)
+        bases = [each for each in self._until(restore_to) if self.eras[each.era] is era and timeline.follows(each)]
+        if restore_to is None:
             return self._plan(bases, timeline.number, "the end of the WAL", last=timeline.last)
-        return self._plan(bases, timeline.number, written(target), "--type=time", f"--target={target.astimezone(UTC):%Y-%m-%d %H:%M:%S.%f}+00", at=target)
+        return self._plan(
+            bases, timeline.number, written(restore_to), "--type=time", f"--target={restore_to.astimezone(UTC):%Y-%m-%d %H:%M:%S.%f}+00", at=restore_to
+        )
 
     def _to_point(self, point: Point) -> Plan:
         if mark := Mark.of(point.id):

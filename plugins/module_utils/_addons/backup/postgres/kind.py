@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The kind ``postgres``: each database is a part, and all of them share one server, one log and one restored copy of that server."""
+"""The kind ``postgres``: each database is a target, and all of them share one server, one log and one restored copy of that server."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.ta
     Fingerprint,
     Kept,
     Point,
+    RestoreTo,
     Survey,
-    Target,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
@@ -52,7 +52,7 @@ class Postgres:
         self._context, self._result, self._ticker = context, context.results["postgres"], Ticker(context.progress)
         self._namespace: str = self._result["namespace"]
 
-    def save(self, parts: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+    def save(self, targets: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """A quick point with a proof serves only the drill that asks for it, and is not listed."""
         if not (server.serves(pod := self._pod()) and server.history(pod)):
             raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run `site.yml`")
@@ -61,20 +61,20 @@ class Postgres:
             with self._ticker.during("Saving PostgreSQL"):
                 older.save(live, self._context.progress, quick=quick)
         with self._ticker.during("Counting the rows of PostgreSQL" if prove else "Archiving the WAL of PostgreSQL"):
-            point, prints = mark.mark(live.psql, name, [part.database for part in parts] if prove else ())
+            point, prints = mark.mark(live.psql, name, [target.database for target in targets] if prove else ())
             live.flush(_SAVE_SECONDS)
         if name and not (quick and prove):
             live.record(point)
         newest = live.read().backups[-1]
         if newest.damaged and not quick:
             raise CommandFailed(f"PostgreSQL is saved, but {_damage(newest.label)}")
-        return [Point(part.name, point.at, name, point.id, newest.size, prints[part.database] if prove else None) for part in parts]
+        return [Point(target.name, point.at, name, point.id, newest.size, prints[target.database] if prove else None) for target in targets]
 
-    def kept(self, parts: Sequence[BackupTarget], *, flush: bool = True, exact: bool = False) -> list[Kept]:
+    def kept(self, targets: Sequence[BackupTarget], *, flush: bool = True, exact: bool = False) -> list[Kept]:
         log = self._wal(flush=flush, exact=exact)
-        return [log.kept(part.name) if exact else log.catalog.kept(part.name, log.end) for part in parts]
+        return [log.kept(target.name) if exact else log.catalog.kept(target.name, log.end) for target in targets]
 
-    def survey(self, parts: Sequence[BackupTarget], namespace: str) -> list[Survey]:
+    def survey(self, targets: Sequence[BackupTarget], namespace: str) -> list[Survey]:
         def recover(moment: datetime) -> None:
             try:
                 self._recover((), moment, _OLDER, namespace)
@@ -82,7 +82,7 @@ class Postgres:
                 pods.remove(self._client, namespace, _OLDER, patient=False)
 
         found = older.survey(self._live, self._wal(flush=False, exact=True), recover, self._context.clock.now())
-        return [found for _ in parts]
+        return [found for _ in targets]
 
     def _wal(self, *, flush: bool, exact: bool) -> Wal:
         pod, end = self._pod(), None
@@ -102,69 +102,69 @@ class Postgres:
                     end = self._live.archived(found := self._live.read())
         return Wal(found, self._live.rows(found) if exact else [], end)
 
-    def restore(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str = "") -> list[Copy]:
+    def restore(self, targets: Sequence[BackupTarget], restore_to: RestoreTo, label: str, namespace: str = "") -> list[Copy]:
         if namespace:
             tls, authority = pods.certificate(self._result["host"])
-            at = self._recover(parts, target, label, namespace, tls)
+            at = self._recover(targets, restore_to, label, namespace, tls)
             pod = self._client.get(POD, namespace, name := pods.name_of(label)) or {}
             access = {"pod": name, "host": pod["status"]["podIP"], "ca.crt": authority}
-            return [Copy(label, namespace, f"the pod {namespace}/{name}", at, access) for _ in parts]
+            return [Copy(label, namespace, f"the pod {namespace}/{name}", at, access) for _ in targets]
         self._need_server()
-        at = self._recover(parts, target, label, self._namespace)
+        at = self._recover(targets, restore_to, label, self._namespace)
         try:
-            prints = [self._copy_back(part.database, label) for part in parts]
+            prints = [self._copy_back(target.database, label) for target in targets]
         except (CommandFailed, Conflict) as error:
             if availability.is_missing(error):
                 raise
-            raise type(error)(f"{error.message}\n{self._offer(parts, label, at)}", keeps_copy=True) from None
+            raise type(error)(f"{error.message}\n{self._offer(targets, label, at)}", keeps_copy=True) from None
         pods.remove(self._client, self._namespace, label, patient=False)
-        places = [f"the database {name_of(part.database, label)}" for part in parts]
+        places = [f"the database {name_of(target.database, label)}" for target in targets]
         return [Copy(label, "", where, at, fingerprint=each) for where, each in zip(places, prints, strict=True)]
 
-    def finish(self, part: BackupTarget, copy: Copy) -> Copy:
-        loaded, warnings = self._databases(copy.namespace, pods.name_of(copy.label)).reload(part.database)
+    def finish(self, target: BackupTarget, copy: Copy) -> Copy:
+        loaded, warnings = self._databases(copy.namespace, pods.name_of(copy.label)).reload(target.database)
         for warning in warnings:
             self._context.progress(warning)
         return replace(copy, fingerprint=loaded)
 
-    def fingerprint(self, part: BackupTarget, copy: Copy | None = None) -> Fingerprint:
-        with self._ticker.during(f"Counting the rows of {part.database}"):
+    def fingerprint(self, target: BackupTarget, copy: Copy | None = None) -> Fingerprint:
+        with self._ticker.during(f"Counting the rows of {target.database}"):
             if copy and copy.namespace:
-                return self._databases(copy.namespace, pods.name_of(copy.label)).fingerprint(part.database)
-            return self._beside.fingerprint(name_of(part.database, copy.label) if copy else part.database)
+                return self._databases(copy.namespace, pods.name_of(copy.label)).fingerprint(target.database)
+            return self._beside.fingerprint(name_of(target.database, copy.label) if copy else target.database)
 
-    def check(self, part: BackupTarget, copy: Copy) -> list[str]:
+    def check(self, target: BackupTarget, copy: Copy) -> list[str]:
         """A copy beside the live data was just loaded, with new indexes."""
         if not copy.namespace:
             return []
         name = pods.name_of(copy.label)
         damaged = (self._client.get(POD, copy.namespace, name) or {}).get("metadata", {}).get("annotations", {}).get(_DAMAGED)
-        with self._ticker.during(f"Checking the indexes of {part.database}"):
+        with self._ticker.during(f"Checking the indexes of {target.database}"):
             scratch = self._databases(copy.namespace, name)
-            found = server.damage(scratch.psql, scratch.as_recovered(part.database))
+            found = server.damage(scratch.psql, scratch.as_recovered(target.database))
         return [*found, *([_damage(damaged)] if damaged else [])]
 
-    def swap(self, part: BackupTarget, label: str, keep_as: str) -> None:
-        self._beside.swap(part.database, label, keep_as)
+    def swap(self, target: BackupTarget, label: str, keep_as: str) -> None:
+        self._beside.swap(target.database, label, keep_as)
 
-    def copies(self, part: BackupTarget) -> list[Copy]:
+    def copies(self, target: BackupTarget) -> list[Copy]:
         found = {label: Copy(label, where=f"the pod {self._namespace}/{pods.name_of(label)}") for label in pods.labels(self._client, self._namespace)}
-        return list((found | {copy.label: copy for copy in self._beside.copies(part.database)}).values())
+        return list((found | {copy.label: copy for copy in self._beside.copies(target.database)}).values())
 
-    def discard(self, part: BackupTarget, copy: Copy) -> None:
+    def discard(self, target: BackupTarget, copy: Copy) -> None:
         pods.remove(self._client, copy.namespace or self._namespace, copy.label)
         if not copy.namespace:
-            self._beside.discard(part.database, copy.label)
+            self._beside.discard(target.database, copy.label)
 
     def absent(self) -> bool:
         """Tell whether the server has no claim, or refuses to start because its volume is empty."""
         return self._client.get(CLAIM, self._namespace, server.CLAIM) is None or server.refused(self._pod())
 
-    def _recover(self, parts: Sequence[BackupTarget], target: Target, label: str, namespace: str, tls: bytes = b"") -> datetime:
+    def _recover(self, targets: Sequence[BackupTarget], restore_to: RestoreTo, label: str, namespace: str, tls: bytes = b"") -> datetime:
         """Start a restored server, and return the moment that it shows."""
         # A drill first proves that a pod of its own can list the store.
         found, _ = self._pods(namespace).read(self._result["image"]) if tls else self._catalog()
-        plan = found.plan(target)
+        plan = found.plan(restore_to)
         image = self._result["image"] if str(plan.major) == self._result["engine_version"] else plan.backup.image
         damaged = {_DAMAGED: found.backups[-1].label} if found.backups[-1].damaged else {}
         size = plan.backup.size * (2 if tls else 1)  # a drill loads each database beside itself
@@ -172,16 +172,16 @@ class Postgres:
         with self._ticker.during(plan.doing):
             at = recovery.reached(self._pods(namespace).recover(wish, plan), plan)
         names = self._databases(namespace, pods.name_of(label)).names()
-        if lacking := [part.database for part in parts if part.database not in names]:
+        if lacking := [target.database for target in targets if target.database not in names]:
             pods.remove(self._client, namespace, label, patient=False)
             raise NotFound(f"the server had no database {lacking[0]} at {stamp(at)}; choose a moment at which it existed")
         return at
 
-    def _offer(self, parts: Sequence[BackupTarget], label: str, at: datetime) -> str:
+    def _offer(self, targets: Sequence[BackupTarget], label: str, at: datetime) -> str:
         kubectl = Kubectl.find(self._context.kubeconfig, self._namespace, self._context.progress)
         inside = shlex.join(kubectl.argv("exec", "-i", pods.name_of(label)))
         lines = [f"The restored server has all data of {stamp(at)}, and runs for a day, or until the next restore."]
-        for name in (shlex.quote(part.database) for part in parts):
+        for name in (shlex.quote(target.database) for target in targets):
             lines.append(f"  to read it: {inside} -t -- psql {name}")
             lines.append(f"  to dump it, fix the dump, and load that: {inside} -- pg_dump {name} >{name}.sql")
         return "\n".join(lines)

@@ -49,7 +49,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     login_file, patches = params["pull_secret_file"], params.get("patches")
     place = pods.Pods(client, execute.connect(kubeconfig), namespace, access, login_file, progress, patches)
     found = place.read(image)[0]
-    plan = found.plan(point_in_time.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
+    plan = found.plan(point_in_time.restore_to(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
     forgotten = _forget_migrations(client, namespace, params.get("namespaces") or ())
     _free_the_claim(client, stateful)
     wish = pods.Wish(_LABEL, image, recovery.command(plan, "install"), volume={"persistentVolumeClaim": {"claimName": server.CLAIM}})

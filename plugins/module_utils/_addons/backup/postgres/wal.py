@@ -81,9 +81,9 @@ class Wal:
     def segments(self) -> int:
         return sum(int(row.last[16:], 16) - int(row.first[16:], 16) + 1 for row in self.rows)
 
-    def kept(self, part: str) -> Kept:
+    def kept(self, target_name: str) -> Kept:
         """Return the catalog's listing without all that a gap or a lost backup has taken."""
-        promised = self.catalog.kept(part, self.end)
+        promised = self.catalog.kept(target_name, self.end)
         if not promised.span:
             return promised
         points = [point for point in promised.points if self._has(point)]

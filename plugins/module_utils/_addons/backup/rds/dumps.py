@@ -60,16 +60,16 @@ def variables(login: Login) -> dict[str, str]:
     return {"SERVER": login.connection(), "SQL": _SQL}
 
 
-def source(part: BackupTarget, result: Mapping[str, Any]) -> Source:
+def source(target: BackupTarget, result: Mapping[str, Any]) -> Source:
     """Describe the container that writes the dump. ``result``: of the role postgres."""
     server = result["psql"]["administrator"]
-    login = Login(_login(part), "", server["host"], int(server["port"]), server["ca_file"], part.database)
+    login = Login(_login(target), "", server["host"], int(server["port"]), server["ca_file"], target.database)
     container = {
         "name": "dump",
         "image": result["image"],
         "command": ["sh", "-c", SCRIPT],
         "workingDir": SCRATCH["mountPath"],
-        "env": [*environment(variables(login)), {"name": "PGPASSWORD", "valueFrom": {"secretKeyRef": {"name": _secret(part), "key": "password"}}}],
+        "env": [*environment(variables(login)), {"name": "PGPASSWORD", "valueFrom": {"secretKeyRef": {"name": _secret(target), "key": "password"}}}],
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi"}, "limits": {"memory": "1Gi"}},
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": [SCRATCH, {"name": "authorities", "mountPath": server["ca_file"].rpartition("/")[0], "readOnly": True}],
@@ -83,18 +83,18 @@ def source(part: BackupTarget, result: Mapping[str, Any]) -> Source:
     )
 
 
-def ensure_login(client: Client, psql: InPod, part: BackupTarget, check_mode: bool) -> bool:
+def ensure_login(client: Client, psql: InPod, target: BackupTarget, check_mode: bool) -> bool:
     """Give the job a login of its own, with the rights of the database's owner: the master password changes each week, and opens all databases."""
-    name, owner, secret = _login(part), owner_of(part.database), client.get(SECRET, part.namespace, _secret(part))
+    name, owner, secret = _login(target), owner_of(target.database), client.get(SECRET, target.namespace, _secret(target))
     password = base64.b64decode(secret["data"]["password"]).decode() if secret else secrets.token_hex(24)
     member = psql(
         f"SELECT pg_has_role(r.oid, o.oid, 'USAGE') FROM pg_roles r, pg_roles o WHERE (r.rolname, o.rolname) = ({literal(name)}, {literal(owner)});\n"
     )
-    if secret and member.strip() == "t" and psql.accepts(name, password, part.database):
+    if secret and member.strip() == "t" and psql.accepts(name, password, target.database):
         return False
     if not check_mode:
         data = {"password": base64.b64encode(password.encode()).decode()}
-        client.apply(SECRET, SECRET.manifest(_secret(part), part.namespace, type="Opaque", data=data), force=True)
+        client.apply(SECRET, SECRET.manifest(_secret(target), target.namespace, type="Opaque", data=data), force=True)
         role = identifier(name)
         create = f"SELECT {literal(f'CREATE ROLE {role}')} WHERE to_regrole({literal(role)}) IS NULL \\gexec\nGRANT {identifier(owner)} TO {role};\n"
         psql(f"{create}ALTER ROLE {role} SET default_transaction_read_only = on;\n{plan.enable(Credential(name, password), os.urandom).script()}")
@@ -104,11 +104,11 @@ def ensure_login(client: Client, psql: InPod, part: BackupTarget, check_mode: bo
 class Dump:
     """A dump in the store, read by restic on this machine."""
 
-    def __init__(self, context: BackupContext, part: BackupTarget, point: Point) -> None:
-        self._restic, self._database = Restic(context.store, jobs.repository(part)), part.database
+    def __init__(self, context: BackupContext, target: BackupTarget, point: Point) -> None:
+        self._restic, self._database = Restic(context.store, jobs.repository(target)), target.database
         data = next((each.data for each in points.among(self._restic.snapshots()) if each.record == point.id), None)
         if data is None:
-            raise NotFound(f"the backup storage no longer has this dump of {part.database}: choose another restore point")
+            raise NotFound(f"the backup storage no longer has this dump of {target.database}: choose another restore point")
         self._asked = ("dump", "--no-lock", data)
 
     def rows(self) -> tuple[datetime, Fingerprint]:
@@ -132,9 +132,9 @@ class Dump:
                     raise self._restic.error(process.returncode, said.read(4000).decode(errors="replace"))
 
 
-def _login(part: BackupTarget) -> str:
-    return name_of(part.database, "dump")
+def _login(target: BackupTarget) -> str:
+    return name_of(target.database, "dump")
 
 
-def _secret(part: BackupTarget) -> str:
-    return short(f"dump-{part.name}", 63)
+def _secret(target: BackupTarget) -> str:
+    return short(f"dump-{target.name}", 63)

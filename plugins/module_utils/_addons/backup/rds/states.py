@@ -37,9 +37,9 @@ class Period:
         return self.ended is None or moment < self.ended
 
 
-def of_snapshot(part: str, snapshot: Snapshot) -> Point:
+def of_snapshot(target_name: str, snapshot: Snapshot) -> Point:
     """A snapshot that ``save`` did not take, such as the final one, is a point with the snapshot's own name."""
-    return Point(part, snapshot.at, snapshot.tags.get(POINT_TAG, snapshot.id), SNAPSHOT + snapshot.id)
+    return Point(target_name, snapshot.at, snapshot.tags.get(POINT_TAG, snapshot.id), SNAPSHOT + snapshot.id)
 
 
 def snapshot_name(instance: str, point: str, now: datetime) -> str:

@@ -24,7 +24,7 @@ _DIGITS = "%y%m%d%H%M%S"
 
 @dataclass(frozen=True)
 class Swap:
-    """The copy ``label`` of some parts takes the place of their live data, which stays as the copy ``name``.
+    """The copy ``label`` of some targets takes the place of their live data, which stays as the copy ``name``.
 
     ``action``: a phrase for people. ``asked``: the variables of the playbook, by which a repeated command is known. ``stopped``: the pods of each
     workload before it was stopped, by ``<kind>/<name>``.
@@ -46,14 +46,14 @@ class Swap:
 
     @property
     def services(self) -> list[str]:
-        return sorted({name for part in self.parts for name in part.services})
+        return sorted({name for target in self.parts for name in target.services})
 
     @property
     def names(self) -> str:
-        return ", ".join(part.name for part in self.parts)
+        return ", ".join(target.name for target in self.parts)
 
-    def touches(self, parts: Collection[BackupTarget]) -> bool:
-        return bool({part.name for part in self.parts} & {part.name for part in parts})
+    def touches(self, targets: Collection[BackupTarget]) -> bool:
+        return bool({target.name for target in self.parts} & {target.name for target in targets})
 
 
 @dataclass(frozen=True)
@@ -65,8 +65,8 @@ class Journal:
         return [_parsed(each.content, f"the record {GROUP}/{each.name}") for each in self.store.read(GROUP)]
 
     def write(self, swap: Swap) -> Swap:
-        parts = [{"role": part.role, "declared": {**part.declared, "services": part.services}} for part in swap.parts]
-        content = json.dumps({**asdict(swap), "parts": parts, "format": FORMAT.version}).encode()
+        stored_targets = [{"role": target.role, "declared": {**target.declared, "services": target.services}} for target in swap.parts]
+        content = json.dumps({**asdict(swap), "parts": stored_targets, "format": FORMAT.version}).encode()
         self.store.write(GROUP, swap.name, content, self.store.get(GROUP, swap.name))
         return swap
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Save parts now, as a point with a name; also before a release migrates them."""
+"""Save targets now, as a point with a name; also before a release migrates them."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ def point_name(given: str, now: datetime) -> str:
     return given or f"manual-{now:%Y%m%d-%H%M%S}"
 
 
-def save(context: BackupContext, parts: Sequence[BackupTarget], name: str, quick: bool = False, early: bool = False, last: bool = False) -> list[Point]:
+def save(context: BackupContext, targets: Sequence[BackupTarget], name: str, quick: bool = False, early: bool = False, last: bool = False) -> list[Point]:
     """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet.
 
     ``last``: the environment is about to go, so each point must be in the store itself.
     """
     points: list[Point] = []
     failures: list[tuple[str, SlipwayError]] = []
-    for kind, same in by_kind(parts, context):
-        names = ", ".join(part.name for part in same)
+    for kind, same in by_kind(targets, context):
+        names = ", ".join(target.name for target in same)
         try:
             with Ticker(context.progress).during(f"Saving {names}"):
                 saving = getattr(kind, "save_last", None) if last else None
@@ -53,9 +53,9 @@ def save(context: BackupContext, parts: Sequence[BackupTarget], name: str, quick
 
 
 def migrating(
-    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[BackupTarget], known: Known | None = None
+    revisions: Sequence[history.Revision], manifests: Sequence[Object], targets: Sequence[BackupTarget], known: Known | None = None
 ) -> Mapping[str, list[BackupTarget]]:
-    """Return each service whose migration a release would run, with the parts that it can reach and that a released version has used.
+    """Return each service whose migration a release would run, with the targets that it can reach and that a released version has used.
 
     Without the ``known`` migrations of the cluster, the history alone decides.
     """
@@ -64,5 +64,5 @@ def migrating(
     done = set(map(id_of, old if known is None else known.baseline(old, manifests)))
     for job in sorted((m for m in manifests if m["kind"] == "Job" and id_of(m) not in done), key=service_of):
         reached = Needs((job,)).secrets & used
-        found.setdefault(service_of(job), [part for part in parts if part.name in reached and not part.dispensable])
+        found.setdefault(service_of(job), [target for target in targets if target.name in reached and not target.dispensable])
     return {service: same for service, same in found.items() if same}

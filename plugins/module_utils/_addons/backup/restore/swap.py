@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Replace the live data of some parts with their copies. A record precedes each change, so that a repeated run finishes it."""
+"""Replace the live data of some targets with their copies. A record precedes each change, so that a repeated run finishes it."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ class Swaps:
             raise NotFound(f"{context.environment} has no cluster; to rebuild the whole environment, run `restore.yml`, without a service")
         return cls(context, Journal(store), Services(store.client, context.params["services_namespace"], context.progress))
 
-    def each(self, parts: Sequence[BackupTarget]) -> list[tuple[Kind, BackupTarget]]:
-        return [(kind, part) for kind, same in by_kind(parts, self.context) for part in same]
+    def each(self, targets: Sequence[BackupTarget]) -> list[tuple[Kind, BackupTarget]]:
+        return [(kind, target) for kind, same in by_kind(targets, self.context) for target in same]
 
     def named(self, name: str) -> Swap:
         swaps = {swap.name: swap for swap in self.journal.read()}
@@ -45,7 +45,7 @@ class Swaps:
         return next((swap for swap in self.journal.read() if (swap.state, swap.playbook, swap.asked) == (SWAPPING, playbook, asked)), None)
 
     @contextmanager
-    def preparing(self, parts: Sequence[BackupTarget], action: str, playbook: str, asked: Mapping[str, str], label: str = "") -> Iterator[Swap]:
+    def preparing(self, targets: Sequence[BackupTarget], action: str, playbook: str, asked: Mapping[str, str], label: str = "") -> Iterator[Swap]:
         """Yield a swap, for which the block makes the copies. ``label``: of old data that is to return.
 
         After an error the copies are deleted, unless it offers one, with the fact ``keeps_copy``.
@@ -55,7 +55,7 @@ class Swaps:
             if left.state in (PREPARING, READY):
                 self.drop(left)
         name, new = journal.labels(self.context.clock.now(), swaps)
-        swap = self.journal.write(Swap(name, label or new, parts, action, playbook, asked))
+        swap = self.journal.write(Swap(name, label or new, targets, action, playbook, asked))
         try:
             yield swap
         except SlipwayError as error:
@@ -83,7 +83,7 @@ class Swaps:
                 raise Conflict(f"a run began to {other.action}, and needs {swap.name} to finish that: repeat it first")
 
     def carry_out(self, swap: Swap) -> Swap:
-        """Swap all parts, or finish that. The services are started, but may not be ready yet."""
+        """Swap all targets, or finish that. The services are started, but may not be ready yet."""
         if swap.state not in (READY, SWAPPING):
             raise Conflict(f"the copy for {swap.name} is {'in place already' if swap.state == DONE else 'not complete'}")
         for other in self.journal.read():
@@ -91,13 +91,13 @@ class Swaps:
                 swap = self._supersede(other, swap)
         steps = self.each(swap.parts)
         forgotten = migrations.forget(self.services.client, self.services.namespace, swap.services)
-        stopping = {name for kind, part in steps if kind.stops_services for name in part.services}
+        stopping = {name for kind, target in steps if kind.stops_services for name in target.services}
         # A pod of the version that goes must never see the restored data.
         stopping |= self.services.replacing(swap.services)
         swap = self._stop(swap, sorted(stopping))
         try:
-            for kind, part in steps:
-                kind.swap(part, swap.label, swap.name)
+            for kind, target in steps:
+                kind.swap(target, swap.label, swap.name)
         except SlipwayError as error:
             stopped = ", and the services stay stopped, because they could find half of the data" if swap.stopped else ""
             raise type(error)(f"{error.message}\nNothing was deleted{stopped}. To finish, repeat this command.", **error.facts) from None
@@ -115,14 +115,14 @@ class Swaps:
             if names:
                 self.services.stop(names, begun.stopped)
         except SlipwayError:
-            if swap.state == READY:  # no part was swapped, so the services can go on
+            if swap.state == READY:  # no target was swapped, so the services can go on
                 self.services.start(running)
                 self.journal.write(swap)
             raise
         return begun
 
     def _supersede(self, other: Swap, swap: Swap) -> Swap:
-        """Finish an interrupted swap of the same parts. If that fails, it must not block the one that a person wants now."""
+        """Finish an interrupted swap of the same targets. If that fails, it must not block the one that a person wants now."""
         self.context.progress(f"An earlier run began to {other.action}; finishing that first")
         try:
             self.carry_out(other)
@@ -135,15 +135,15 @@ class Swaps:
             self.journal.write(replace(other, state=DONE))
         return swap
 
-    def _forget(self, name: str, parts: Sequence[BackupTarget]) -> None:
-        """Take the parts whose old data is live again out of the record that kept it."""
+    def _forget(self, name: str, targets: Sequence[BackupTarget]) -> None:
+        """Take the targets whose old data is live again out of the record that kept it."""
         for earlier in self.journal.read():
             if earlier.name == name:
-                left = [part for part in earlier.parts if not any(part.name == each.name for each in parts)]
+                left = [target for target in earlier.parts if not any(target.name == each.name for each in targets)]
                 self.journal.write(replace(earlier, parts=left)) if left else self.journal.remove(earlier)
 
     def _discard(self, swap: Swap, labels: Sequence[str]) -> None:
-        for kind, part in self.each(swap.parts):
+        for kind, target in self.each(swap.parts):
             for label in labels:
-                kind.discard(part, Copy(label))
+                kind.discard(target, Copy(label))
         self.journal.remove(swap)  # last, because a repeated run finds the rest by it

@@ -69,18 +69,18 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         )
     context = context_of(params["site"], progress)
     name = save.point_name(params["point"], context.clock.now())
-    parts = [part for part in chosen(declared(context.results), params["service"], params["resource"]) if not part.dispensable]
+    targets = [target for target in chosen(declared(context.results), params["service"], params["resource"]) if not target.dispensable]
     # With two points of one name, a restore could take the one that came after the damage.
-    taken = [point for kept in (kept_of(parts, context) if params["point"] else {}).values() for point in kept.points if point.name == name]
+    taken = [point for kept in (kept_of(targets, context) if params["point"] else {}).values() for point in kept.points if point.name == name]
     if taken:
         raise InvalidInput(f"{taken[0].part} has a restore point {name} already, of {tell.when(taken[0].at)}: choose another name")
-    if check_mode or not parts:
-        names = ", ".join(part.name for part in parts)
+    if check_mode or not targets:
+        names = ", ".join(target.name for target in targets)
         planned = CheckModeMessage(f"Would save {names} as the restore point {name}")
-        progress(planned if parts else "No service has data to save")
-        return Saved([], bool(parts))
+        progress(planned if targets else "No service has data to save")
+        return Saved([], bool(targets))
     context.store.check_room()
-    points = save.save(context, parts, name, params["quick"])
+    points = save.save(context, targets, name, params["quick"])
     progress(f"Saved {', '.join(point.part for point in points)} as the restore point {name}")
     return Saved(list(map(_plain, points)), True)
 
@@ -91,19 +91,19 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
     wanted = save.migrating(revisions, params["release"], declared(context.results), known)
     if check_mode or not wanted:
         return Saved([], bool(wanted))
-    parts, serving = list({part.name: part for same in wanted.values() for part in same}.values()), history.current(revisions)
+    targets, serving = list({target.name: target for same in wanted.values() for target in same}.values()), history.current(revisions)
     prefix = f"migration-after-{serving.number if serving else 0}-"
     try:
         context = context_of(params["site"], progress)
-        points = save.save(context, parts, f"{prefix}{context.clock.now():%Y%m%d-%H%M%S}", quick=True, early=True)
+        points = save.save(context, targets, f"{prefix}{context.clock.now():%Y%m%d-%H%M%S}", quick=True, early=True)
         # An earlier attempt may have left half of its changes.
-        tried = kept_of(parts, context) if revisions[-1] is not serving else {}
+        tried = kept_of(targets, context) if revisions[-1] is not serving else {}
     except SlipwayError as error:
         step = "Fix that, or release without a restore point: add -e unsaved=true"
         raise type(error)(f"nothing was released, because the data can't be saved before its migration: {error.message}\n{step}") from None
     lines = []
     for service, same in wanted.items():
-        if own := [point for point in points if any(point.part == part.name for part in same)]:
+        if own := [point for point in points if any(point.part == target.name for target in same)]:
             progress(f"Set the restore point {own[0].name} before the migration of {service}")
             _note_point(context, params, service, own[0].name)
             earlier = [point.name for point in tried.get(own[0].part, Kept()).points if point.name.startswith(prefix) and point.name != own[0].name]
@@ -132,10 +132,10 @@ def _note_point(context: BackupContext, params: Mapping[str, Any], service: str,
 
 def backup_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Listed:
     context = context_of(params["site"], progress)
-    parts = chosen(declared(context.results), params["service"], params["resource"])
-    kept = kept_of(parts, context, exact=True)
-    swaps = [swap for swap in Swaps.of(context).journal.read() if not params["service"] or swap.touches(parts)]
-    lines = _shown([*tell.points(parts, kept, whole=bool(params["service"])), *tell.kept_copies(swaps, _commands(context))], progress)
+    targets = chosen(declared(context.results), params["service"], params["resource"])
+    kept = kept_of(targets, context, exact=True)
+    swaps = [swap for swap in Swaps.of(context).journal.read() if not params["service"] or swap.touches(targets)]
+    lines = _shown([*tell.points(targets, kept, whole=bool(params["service"])), *tell.kept_copies(swaps, _commands(context))], progress)
     return Listed([_listed(name, each) for name, each in kept.items()], lines)
 
 
@@ -213,8 +213,8 @@ def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 def _recorded(swaps: Swaps, name: str, database: str) -> list[str]:
     """Note the old data that a load has kept, as that of a finished restore."""
-    parts = [part for part in declared(swaps.context.results) if (part.role, part.database) == ("postgres", database)]
-    swap = Swap(name, journal.label_of_new(name), parts, f"load a dump into {database}", "load", {}, DONE)
+    targets = [target for target in declared(swaps.context.results) if (target.role, target.database) == ("postgres", database)]
+    swap = Swap(name, journal.label_of_new(name), targets, f"load a dump into {database}", "load", {}, DONE)
     return _shown(tell.kept_copies([swaps.journal.write(swap)], _commands(swaps.context)), swaps.context.progress)
 
 

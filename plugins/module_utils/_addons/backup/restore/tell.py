@@ -27,10 +27,10 @@ def when(moment: datetime) -> str:
     return point_in_time.written(moment + timedelta(microseconds=-moment.microsecond % 1_000_000))
 
 
-def points(parts: Sequence[BackupTarget], kept: Mapping[str, Kept], whole: bool) -> list[str]:
-    """Return a table of the kept ranges, and one of the points. Without ``whole``, only the newest points of each part are shown."""
-    spans = [(part.name, part.kind, each) for part in parts for each in _ranges(part, kept.get(part.name, Kept()))]
-    limits = [f"{part.name}: {each}" for part in parts for each in _limits(part, kept.get(part.name, Kept()))]
+def points(targets: Sequence[BackupTarget], kept: Mapping[str, Kept], whole: bool) -> list[str]:
+    """Return a table of the kept ranges, and one of the points. Without ``whole``, only the newest points of each target are shown."""
+    spans = [(target.name, target.kind, each) for target in targets for each in _ranges(target, kept.get(target.name, Kept()))]
+    limits = [f"{target.name}: {each}" for target in targets for each in _limits(target, kept.get(target.name, Kept()))]
     rows: list[Sequence[str]] = []
     for name, each in kept.items():
         shown = each.points if whole else each.points[-_MOST_POINTS:]
@@ -45,9 +45,9 @@ def ranges(kept: Kept) -> Sequence[Span]:
     return [*filter(None, [kept.span])] if kept.ranges is None else kept.ranges
 
 
-def _ranges(part: BackupTarget, kept: Kept) -> list[str]:
-    if part.dispensable:
-        return [f"not saved: {part.dispensable}"]
+def _ranges(target: BackupTarget, kept: Kept) -> list[str]:
+    if target.dispensable:
+        return [f"not saved: {target.dispensable}"]
     seconds = [(when(first), point_in_time.written(last.replace(microsecond=0))) for first, last in ranges(kept)]
     if found := [f"every moment from {first} to {last}" for first, last in seconds if first <= last]:
         return found
@@ -56,8 +56,8 @@ def _ranges(part: BackupTarget, kept: Kept) -> list[str]:
     return [f"the restore points from {when(kept.points[0].at)} to {when(kept.points[-1].at)}"]
 
 
-def _limits(part: BackupTarget, kept: Kept) -> list[str]:
-    doubts = [part.doubt(point.changed) for point in kept.points[-1:]]
+def _limits(target: BackupTarget, kept: Kept) -> list[str]:
+    doubts = [target.doubt(point.changed) for point in kept.points[-1:]]
     return [*kept.lost, *(f"in its newest restore point, {each}" for each in doubts if each)]
 
 
@@ -65,15 +65,15 @@ def _point(point: Point) -> Sequence[str]:
     return point.part, when(point.at), point.name, f"{point.size:,}" if point.size else ""
 
 
-def losses(part: str, live: Fingerprint, copy: Fingerprint) -> list[str]:
+def losses(target_name: str, live: Fingerprint, copy: Fingerprint) -> list[str]:
     """Return a table of the tables or folders that differ, the greatest losses first."""
     found = sorted(differences(live, copy).items(), key=lambda each: _count(each[1][1]) - _count(each[1][0]))
     if not found:
-        return [f"{part}: the rows or files of the copy equal the live ones"]
+        return [f"{target_name}: the rows or files of the copy equal the live ones"]
     rows = [(name, *(f"{side.count:,}" if side else "-" for side in sides), _effect(*sides)) for name, sides in found[:_MOST_ITEMS]]
     rest = {"more differ": len(found) - len(rows), "are equal": len({*live, *copy}) - len(found)}
     more = [f"{count} {text}" for text, count in rest.items() if count]
-    return [f"{part}:", *(f"  {line}" for line in [*table.lines(("TABLE OR FOLDER", "NOW", "AFTER", "EFFECT"), rows, right=[1, 2]), *more])]
+    return [f"{target_name}:", *(f"  {line}" for line in [*table.lines(("TABLE OR FOLDER", "NOW", "AFTER", "EFFECT"), rows, right=[1, 2]), *more])]
 
 
 def _count(item: Item | None) -> int:
@@ -103,11 +103,11 @@ def kept_copies(swaps: Sequence[Swap], commands: Mapping[str, str]) -> list[str]
     return lines
 
 
-def _covering(parts: Sequence[BackupTarget]) -> list[str]:
-    """Return few services that together use all parts."""
+def _covering(targets: Sequence[BackupTarget]) -> list[str]:
+    """Return few services that together use all targets."""
     names: list[str] = []
-    for part in sorted(parts, key=lambda each: len(each.services)):
-        names += [] if set(names) & set(part.services) else part.services[:1]
+    for target in sorted(targets, key=lambda each: len(each.services)):
+        names += [] if set(names) & set(target.services) else target.services[:1]
     return names
 
 

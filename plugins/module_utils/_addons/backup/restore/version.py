@@ -49,13 +49,13 @@ class Restored:
 
     @property
     def services(self) -> list[str]:
-        return sorted({name for part in self.parts for name in part.services})
+        return sorted({name for target in self.parts for name in target.services})
 
     def decides_version(self, service: str) -> bool:
         """A version must fit its databases, or without one, all its data."""
-        own = [part for part in self.all_parts if service in part.services and not part.dispensable]
-        deciding = [part for part in own if part.kind in _DATABASES] or own
-        return all(part in self.parts for part in deciding)
+        own = [target for target in self.all_parts if service in target.services and not target.dispensable]
+        deciding = [target for target in own if target.kind in _DATABASES] or own
+        return all(target in self.parts for target in deciding)
 
 
 def choose(revisions: Sequence[Revision], restored: Restored, keeps: bool) -> Return:

@@ -90,5 +90,5 @@ class ClusterAccess:
 
     @property
     def parts(self) -> list[BackupTarget]:
-        """The parts that the roles have declared, and that are saved."""
-        return [part for part in declared(self.context(None).results) if not part.dispensable]
+        """The targets that the roles have declared, and that are saved."""
+        return [target for target in declared(self.context(None).results) if not target.dispensable]

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of an environment: all that is neither the data of a part nor made again from the git repository."""
+"""The state of an environment: all that is neither the data of a target nor made again from the git repository."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class State:
 
     @property
     def parts(self) -> list[BackupTarget]:
-        return [part for part in declared(self.results) if not part.dispensable]
+        return [target for target in declared(self.results) if not target.dispensable]
 
     @property
     def registry(self) -> str:

@@ -39,25 +39,25 @@ def holders(place: ClusterAccess, client: Client) -> dict[str, str]:
     namespaces = {SECRETS: place.option["store_namespace"], RELEASES: place.backend.services_namespace}
     found = {name: _identity(client.get(NAMESPACE, None, namespace)) for name, namespace in namespaces.items()}
     servers: dict[tuple[str, str, str], str] = {}
-    for part in place.parts:
-        key = (part.kind, part.namespace, part.claim)
-        servers[key] = found[part.name] = servers[key] if key in servers else _holder(place, client, part)
+    for target in place.parts:
+        key = (target.kind, target.namespace, target.claim)
+        servers[key] = found[target.name] = servers[key] if key in servers else _holder(place, client, target)
     return found
 
 
-def exists(place: ClusterAccess, part: BackupTarget) -> bool:
-    """Tell whether a part has a holder, which may have outlived all else of its environment."""
-    if part.kind == "rds":
+def exists(place: ClusterAccess, target: BackupTarget) -> bool:
+    """Tell whether a target has a holder, which may have outlived all else of its environment."""
+    if target.kind == "rds":
         return bool(place.rds_name) and has_instance(place)
-    return bool(place.cluster and _holder(place, place.cluster.client, part))
+    return bool(place.cluster and _holder(place, place.cluster.client, target))
 
 
-def _holder(place: ClusterAccess, client: Client, part: BackupTarget) -> str:
-    if part.kind == "rds":  # a restore replaces the instance, and keeps its name
+def _holder(place: ClusterAccess, client: Client, target: BackupTarget) -> str:
+    if target.kind == "rds":  # a restore replaces the instance, and keeps its name
         return _ANY if has_instance(place) else ""
-    if part.kind == "postgres" and lacks_server(client, part):
+    if target.kind == "postgres" and lacks_server(client, target):
         return ""
-    claim = client.get(CLAIM, part.namespace, part.claim)
+    claim = client.get(CLAIM, target.namespace, target.claim)
     return _ANY if claim and _identity(claim) and SWAPPED in (claim["metadata"].get("annotations") or {}) else _identity(claim)
 
 
@@ -69,14 +69,14 @@ def has_instance(place: ClusterAccess) -> bool:
     return read.instance(place.aws, place.rds_name) is not None
 
 
-def lacks_server(client: Client, part: BackupTarget) -> bool:
+def lacks_server(client: Client, target: BackupTarget) -> bool:
     """Tell whether the volume of PostgreSQL is missing or empty. The role's result may be missing, too."""
-    return not _identity(client.get(CLAIM, part.namespace, part.claim)) or server.refused(client.get(POD, part.namespace, server.POD))
+    return not _identity(client.get(CLAIM, target.namespace, target.claim)) or server.refused(client.get(POD, target.namespace, server.POD))
 
 
-def before(client: Client, part: BackupTarget, kept: Kept) -> Kept:
+def before(client: Client, target: BackupTarget, kept: Kept) -> Kept:
     """Return the points of a lost claim. A StatefulSet makes a new one at once, and the CronJob may have saved that since."""
-    claim = client.get(CLAIM, part.namespace, part.claim) if part.claim and not kept.span else None
+    claim = client.get(CLAIM, target.namespace, target.claim) if target.claim and not kept.span else None
     made = claim["metadata"].get("creationTimestamp") if claim and _identity(claim) else None
     earlier = [point for point in kept.points if made and point.at < datetime.fromisoformat(made)]
     return Kept(earlier) if earlier else kept

@@ -50,7 +50,7 @@ class Result:
 
 @dataclass(frozen=True)
 class Accepted:
-    """The person's consent to parts without any backup, and to copies with damage."""
+    """The person's consent to targets without any backup, and to copies with damage."""
 
     empty: bool = False
     damaged: bool = False
@@ -79,7 +79,7 @@ def plan(place: ClusterAccess, to: str, name: str) -> Result:
     made = Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty)
     made = _with_targets(place, made, _returning(place, made, state, source.only))
     if not empty:  # the services run, so a wrong moment must be known before they stop
-        Rebuild(place, made).targets(False)
+        Rebuild(place, made).restore_to(False)
     for line in _described(place, made, source, state, catalog):
         place.progress(line)
     what = "the whole environment" if source.only is None else ", ".join(source.only)
@@ -106,27 +106,27 @@ def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
 
 
 def _returning(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> list[BackupTarget]:
-    parts = [part for part in state.parts if only is None or part.name in only]
+    targets = [target for target in state.parts if only is None or target.name in only]
     if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
         # RDS has outlived the cluster, and is newer than any backup.
-        return [part for part in parts if part.kind != "rds"]
-    return parts
+        return [target for target in targets if target.kind != "rds"]
+    return targets
 
 
-def _with_targets(place: ClusterAccess, made: Plan, parts: Sequence[BackupTarget]) -> Plan:
-    server = [part for part in parts if part.kind == "postgres"]
+def _with_targets(place: ClusterAccess, made: Plan, targets: Sequence[BackupTarget]) -> Plan:
+    server = [target for target in targets if target.kind == "postgres"]
     absent = server and (place.cluster is None or losses.lacks_server(place.cluster.client, server[0]))
     # An attempt with another moment may have left all or half of a server in a new cluster. Its databases are then swapped, too.
     recovers = bool(absent or (server and made.fresh))
-    keeps = not made.fresh or any(losses.exists(place, part) for part in parts)
-    return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers, keeps=keeps)
+    keeps = not made.fresh or any(losses.exists(place, target) for target in targets)
+    return replace(made, parts=[target.name for target in targets], server=[target.name for target in server if absent], recovers=recovers, keeps=keeps)
 
 
 def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: State, catalog: choose.RecoveryCatalog) -> list[str]:
     goal = "the last backup" if made.to == point_in_time.LATEST else made.to
     serving = history.current(state.revisions)
     lines = [f"From the backup chain {made.history} in {place.given.settings.store.location}:"]
-    lines += [f"  {part.name} ({part.kind}) {f'returns to {goal}' if part.name in made.parts else 'stays as it is'}" for part in state.parts]
+    lines += [f"  {target.name} ({target.kind}) {f'returns to {goal}' if target.name in made.parts else 'stays as it is'}" for target in state.parts]
     if made.over:
         lines.append(f"  the secrets, the records and the CA return to {tell.when(source.snapshot.at)}")
         lines += [f"  {name} runs {each.label}" for name, each in versions(serving.manifests if serving else ()).items()]
@@ -166,9 +166,9 @@ class Rebuild:
 
     @property
     def _swapped(self) -> list[BackupTarget]:
-        """The parts that come back beside the live data, as the roles declare them now."""
-        now = {(part.kind, part.name): part for part in self.place.parts}
-        return [now.get((part.kind, part.name), part) for part in self._state.parts if part.name in {*self.plan.parts} - {*self.plan.server}]
+        """The targets that come back beside the live data, as the roles declare them now."""
+        now = {(target.kind, target.name): target for target in self.place.parts}
+        return [now.get((target.kind, target.name), target) for target in self._state.parts if target.name in {*self.plan.parts} - {*self.plan.server}]
 
     def _note(self, **changes: Any) -> None:
         begun = self._begun() or self.plan
@@ -205,7 +205,7 @@ class Rebuild:
             self._saved.restore_images(Path(registry_dir))
         if runs and not self._begun():
             # Only the roles can make a server or a login that is gone.
-            standing = [part for part in self._swapped if part in self.place.parts and losses.exists(self.place, part)]
+            standing = [target for target in self._swapped if target in self.place.parts and losses.exists(self.place, target)]
             early = self._prepare(standing, accepted)[0]
             self._note(early=early.name if early else "")
         elif self.place.cluster:
@@ -220,41 +220,41 @@ class Rebuild:
             return Result(False)
         self._note()
         # A shared cluster outlives its environments. And the log of the empty instance that replaces a lost one would be the newest of the history.
-        anew = self.plan.fresh or any(part.kind == "rds" and not losses.exists(self.place, part) for part in self._swapped)
+        anew = self.plan.fresh or any(target.kind == "rds" and not losses.exists(self.place, target) for target in self._swapped)
         if anew and remembered(self.place.given).history == self.plan.history:
             self._store.begin_chain()
         client, namespace = self._cluster.client, self.place.backend.services_namespace
         migrations.forget(client, namespace)
         running = versions(history.standing(history.read(client, namespace, namespace)))
-        names = sorted({*(running if self.plan.over else ()), *(name for part in self._swapped for name in part.services)})
+        names = sorted({*(running if self.plan.over else ()), *(name for target in self._swapped for name in target.services)})
         if names and not self.plan.fresh:
             Services(client, namespace, self.place.progress).remove(names)
         return Result(warnings=list(live.put_state(self.place, self._cluster, self._state, self.plan.over)))
 
-    def targets(self, strict: bool) -> dict[str, Any]:
-        """Return the state to restore of each part. Without ``strict``, leave out the parts that have no backup at all."""
+    def restore_to(self, strict: bool) -> dict[str, Any]:
+        """Return the state to restore of each target. Without ``strict``, leave out the targets that have no backup at all."""
         context, wanted = self.place.context(self._store), point_in_time.read(self.plan.to, utc_now())
         found = kept_of(self._swapped, context)
         if not (self.plan.fresh or any(self.plan.asked.values())):
-            found = {part.name: losses.before(self._cluster.client, part, found[part.name]) for part in self._swapped}
+            found = {target.name: losses.before(self._cluster.client, target, found[target.name]) for target in self._swapped}
         unsaved = [name for name, each in found.items() if not each.points and not each.span]
         if unsaved and strict:
             again = self.place.command("restore", **self.plan.asked, start="empty")
             raise InvalidInput(f"the backup chain {self.plan.history} has no backup of {', '.join(unsaved)}\n  next:  {again}  # go on without that data")
-        return {name: point_in_time.target(wanted, each, name) for name, each in found.items() if name not in unsaved}
+        return {name: point_in_time.restore_to(wanted, each, name) for name, each in found.items() if name not in unsaved}
 
-    def _prepare(self, parts: Sequence[BackupTarget], accepted: Accepted) -> tuple[journal.Swap | None, list[str]]:
-        """Make and check the copies. Return their swap, if any part has a backup, and warnings."""
-        found = self.targets(not accepted.empty) if parts else {}
-        warnings = [f"{part.name} has no backup, and is left as it is" for part in parts if part.name not in found]
-        if not (saved := [part for part in parts if part.name in found]):
+    def _prepare(self, targets: Sequence[BackupTarget], accepted: Accepted) -> tuple[journal.Swap | None, list[str]]:
+        """Make and check the copies. Return their swap, if any target has a backup, and warnings."""
+        found = self.restore_to(not accepted.empty) if targets else {}
+        warnings = [f"{target.name} has no backup, and is left as it is" for target in targets if target.name not in found]
+        if not (saved := [target for target in targets if target.name in found]):
             return None, warnings
-        action = f"bring back {', '.join(part.name for part in saved)} from the backup chain {self.plan.history}"
+        action = f"bring back {', '.join(target.name for target in saved)} from the backup chain {self.plan.history}"
         request = side_by_side.Request("", self.plan.asked["to"], history=self.plan.asked["history"])
         return side_by_side.prepare(self._swaps, request, side_by_side.Plan(saved, action, found, []), accepted.damaged), warnings
 
     def data(self, accepted: Accepted) -> Result:
-        """Swap the copies in, and restore the parts that had none yet. Their services do not run."""
+        """Swap the copies in, and restore the targets that had none yet. Their services do not run."""
         if self.plan.restored:
             return Result(False)
         swaps, begun, warnings = self._swaps, notes.read(self._cluster).plan or self.plan, list[str]()
@@ -264,7 +264,7 @@ class Rebuild:
             if swap.name in (begun.early, begun.swap)  # of this rebuild
         ]
         if not any(swap.name == begun.swap for swap in done):
-            rest = [part for part in self._swapped if not any(swap.touches([part]) for swap in done)]
+            rest = [target for target in self._swapped if not any(swap.touches([target]) for swap in done)]
             late, warnings = self._prepare(rest, accepted)
             if late:
                 self._note(swap=late.name)
@@ -277,7 +277,7 @@ class Rebuild:
 
     def _tidy(self, swaps: Swaps, swap: journal.Swap) -> None:
         # A lost claim leaves no old data. Without ``keeps``, the roles have just made the servers, and no service has written to them.
-        labels = (copy.label for kind, part in swaps.each(swap.parts) for copy in kind.copies(part))
+        labels = (copy.label for kind, target in swaps.each(swap.parts) for copy in kind.copies(target))
         if not (self.plan.keeps and swap.name in labels):
             swaps.delete(swap)
             return

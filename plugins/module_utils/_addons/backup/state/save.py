@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Save the state and the released images of an environment; before a teardown also its parts."""
+"""Save the state and the released images of an environment; before a teardown also its targets."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class Result:
 
 
 def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: str = "") -> Result:
-    """``with_parts``: also save the parts, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
+    """``with_parts``: also save the targets, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
     cluster = place.cluster
     if cluster is None:
         return Result()
@@ -90,7 +90,7 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
         return Result(warnings=[f"nothing was saved, because {said}"])
     if _has_nothing(place, cluster, store, noted):
         return Result()
-    intact = [part for part in place.parts if with_parts and now[part.name] and part.name not in lost]
+    intact = [target for target in place.parts if with_parts and now[target.name] and target.name not in lost]
     points = _save_targets(place, cluster, store, intact, with_parts, check_mode)
     done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
     if not check_mode:
@@ -120,9 +120,9 @@ def _save_targets(
     name: str,
     check_mode: bool,
 ) -> list[str]:
-    """Return the names of the saved parts. Some can't be saved before the first release, and have no data until then."""
+    """Return the names of the saved targets. Some can't be saved before the first release, and have no data until then."""
     if check_mode or not intact:
-        return [part.name for part in intact]
+        return [target.name for target in intact]
     namespace = place.backend.services_namespace
     early = not history.current(history.read(cluster.client, namespace, namespace))
     return [point.part for point in parts.save(place.context(store), intact, name, quick=True, early=early, last=True)]

@@ -22,7 +22,7 @@ _RUN = timedelta(minutes=30)
 
 
 def backup(kept: Kept, objectives: Objectives, began: datetime, now: datetime, nights: Sequence[Span] = ()) -> Judged:
-    """Judge a part by the newest state that the store has. ``began``: the start of the history. In ``nights`` no data changed, so they do not count."""
+    """Judge a target by the newest state that the store has. ``began``: the start of the history. In ``nights`` no data changed, so they do not count."""
     pause = 2 * objectives.files_rpo + _RUN
     if kept.span:
         newest, limit = kept.span[1], max(objectives.rpo, _LOG)
@@ -33,7 +33,7 @@ def backup(kept: Kept, objectives: Objectives, began: datetime, now: datetime, n
     elif now - began - covered(nights, began, now) <= pause:
         return Verdict.NOT_YET, "it waits for its first backup; to save now, run `backup.yml`"
     else:
-        # The part may be new, or its job may never have worked.
+        # The target may be new, or its job may never have worked.
         return Verdict.UNKNOWN, "it has no backup; run `backup.yml`"
     if newest > now + SKEW:
         return Verdict.UNKNOWN, "its last backup is from the future; correct the clock of this machine or of the cluster"
@@ -42,10 +42,10 @@ def backup(kept: Kept, objectives: Objectives, began: datetime, now: datetime, n
     return Verdict.BAD, f"{said}; the limit is {duration(limit)}; run `backup.yml`"
 
 
-def proven(judged: Judged, part: BackupTarget, kept: Kept) -> Judged:
+def proven(judged: Judged, target: BackupTarget, kept: Kept) -> Judged:
     """Name the files that changed while the newest point was saved. Only the inventory can accept them."""
     (verdict, said), changed = judged, kept.points[-1].changed if kept.points else Changed()
-    if doubt := part.doubt(changed):
+    if doubt := target.doubt(changed):
         return Verdict.UNKNOWN if verdict is Verdict.GOOD else verdict, f"{said}; {doubt}"
     return verdict, Coverage.of(without=[str(changed)] if changed.count else []).told(said)
 

@@ -31,7 +31,7 @@ SECONDS = 60
 
 @dataclass(frozen=True)
 class Result:
-    """``checks``: ``{subject, check, verdict, reason}`` of each part and of the drill.
+    """``checks``: ``{subject, check, verdict, reason}`` of each target and of the drill.
 
     ``folder``: the backup storage, if it is a folder of this machine.
     """
@@ -74,24 +74,24 @@ def _began(context: BackupContext) -> datetime:
 
 
 def _parts(context: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
-    for kind, parts in by_kind(declared(context.results), context):
+    for kind, targets in by_kind(declared(context.results), context):
         try:
             judged = [
-                judge.proven(judge.backup(kept, objectives, began, utc_now(), nights), part, kept)
-                for part, kept in zip(parts, _in_time(kind, parts), strict=True)
+                judge.proven(judge.backup(kept, objectives, began, utc_now(), nights), target, kept)
+                for target, kept in zip(targets, _in_time(kind, targets), strict=True)
             ]
         except SlipwayError as error:
-            judged = [(Verdict.UNKNOWN, error.message)] * len(parts)
-        yield from (_finding(part.name, _BACKUP, each) for part, each in zip(parts, judged, strict=True))
+            judged = [(Verdict.UNKNOWN, error.message)] * len(targets)
+        yield from (_finding(target.name, _BACKUP, each) for target, each in zip(targets, judged, strict=True))
 
 
-def _in_time(kind: Kind, parts: Sequence[BackupTarget]) -> list[Kept]:
+def _in_time(kind: Kind, targets: Sequence[BackupTarget]) -> list[Kept]:
     """Ask a kind, but not as patiently as a restore does: people look at the status just when a server or the store hangs."""
     answer: Future[list[Kept]] = Future()
 
     def ask() -> None:
         try:
-            answer.set_result(kind.kept(parts, flush=False))
+            answer.set_result(kind.kept(targets, flush=False))
         except Exception as error:  # the caller raises it
             answer.set_exception(error)
 

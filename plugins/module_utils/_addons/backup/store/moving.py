@@ -26,9 +26,9 @@ _FILE = re.compile(r"[0-9A-F]{24}.*(?<!\.tmp)|[0-9A-F]{8}\.history|\d+_\d+_\d+_\
 _FOLDER = re.compile(r"archive|points|main|\d+-\d+|[0-9A-F]{16}")
 
 
-def catch_up(store: Store, parts: Iterable[BackupTarget]) -> list[str]:
+def catch_up(store: Store, targets: Iterable[BackupTarget]) -> list[str]:
     """Copy the segments and points that only the earlier place has. Return warnings."""
-    namespace = next((part.namespace for part in parts if part.kind == "postgres"), "")
+    namespace = next((target.namespace for target in targets if target.kind == "postgres"), "")
     memory, client = remembered(store.given), cluster(store.given)
     if not memory.left or client is None:
         return []

@@ -46,8 +46,8 @@ def test_a_part_is_judged_by_its_newest_state(kept: Kept, days: int, verdict: st
 @pytest.mark.parametrize(("accepted", "verdict"), [([], "unknown"), (["*.db"], "good")])
 def test_files_that_changed_during_the_newest_save_are_named(accepted, verdict):
     kept = Kept([Point("uploads", NOW, changed=Changed(1, ("shop.db",)))])
-    part = BackupTarget("uploads", "volume", declared={"may_change": accepted})
-    found, reason = judge.proven(judge.backup(kept, GOALS, NOW - DAY, NOW), part, kept)
+    target = BackupTarget("uploads", "volume", declared={"may_change": accepted})
+    found, reason = judge.proven(judge.backup(kept, GOALS, NOW - DAY, NOW), target, kept)
     assert (found, "1 file that changed during the save (shop.db)" in reason) == (verdict, True)
 
 

@@ -65,10 +65,10 @@ class Saved:
         found = self.live.server.read()
         return Wal(found, self.live.server.rows(found), self.live.server.archived(found))
 
-    def restored(self, target):
+    def restored(self, restore_to):
         copy = self.live.other()
         try:
-            copy.recover(self.live.server.read().plan(target))
+            copy.recover(self.live.server.read().plan(restore_to))
             return dump(copy)
         finally:
             copy.lose()

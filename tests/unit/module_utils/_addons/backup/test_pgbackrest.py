@@ -135,9 +135,9 @@ def test_a_restore_fails_at_a_gap_and_names_a_moment_before_it(live: Machine, ha
     write(live)
     segment.unlink() if harm == "missing" else flip(segment, segment.stat().st_size // 2)
     found = live.server.read()
-    for target in (None, moment):
+    for restore_to in (None, moment):
         with pytest.raises(CommandFailed, match="a segment is missing or damaged") as caught:
-            (copy := live.other()).recover(found.plan(target), "install")
+            (copy := live.other()).recover(found.plan(restore_to), "install")
         assert not copy.data.exists()
     (copy := live.other()).recover(found.plan(datetime.fromisoformat(re.findall(r"to=(\S+)", caught.value.message)[0])))
     assert count(copy) == 200
@@ -288,8 +288,8 @@ def test_backups_go_on_after_an_upgrade_and_the_old_ones_still_open(live: Machin
     new.server.save()
     write(new, 7)
     found = new.server.read()
-    for target, major, rows in ((before, 15, 100), (None, 17, 7)):
-        plan = found.plan(target)
+    for restore_to, major, rows in ((before, 15, 100), (None, 17, 7)):
+        plan = found.plan(restore_to)
         assert (plan.major, plan.backup.image) == (major, f"postgres:{major}")
         (copy := live.other(programs[major])).recover(plan)
         assert count(copy) == rows

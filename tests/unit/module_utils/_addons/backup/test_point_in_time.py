@@ -76,18 +76,18 @@ def test_a_target_is_never_later_than_the_moment_nor_earlier_than_it_must_be():
         wanted = TEN + timedelta(seconds=chance.randrange(-5, 65))
         if wanted < times[0] or (kept.span and wanted > times[3]):
             with pytest.raises(InvalidInput, match="outside the kept range of db"):
-                point_in_time.target(wanted, kept, "db")
+                point_in_time.restore_to(wanted, kept, "db")
         else:
             best = wanted if kept.span and wanted >= times[1] else max(at for at in times[:3] if at <= wanted)
-            assert point_in_time.time_of(point_in_time.target(wanted, kept, "db"), kept) == best
-        assert all(point_in_time.target(point_in_time.read(tell.when(point.at), NOW), Kept(kept.points), "db") == point for point in kept.points)
+            assert point_in_time.time_of(point_in_time.restore_to(wanted, kept, "db"), kept) == best
+        assert all(point_in_time.restore_to(point_in_time.read(tell.when(point.at), NOW), Kept(kept.points), "db") == point for point in kept.points)
 
 
 def test_names_and_latest():
     kept = Kept([Point("db", TEN, "first"), Point("db", NOW)])
-    assert [point_in_time.target(name, kept, "db") for name in ("first", "latest")] == kept.points
-    assert point_in_time.target("latest", Kept(kept.points, (TEN, NOW)), "db") is None
+    assert [point_in_time.restore_to(name, kept, "db") for name in ("first", "latest")] == kept.points
+    assert point_in_time.restore_to("latest", Kept(kept.points, (TEN, NOW)), "db") is None
     with pytest.raises(InvalidInput, match="no restore point yesterday; its newest restore points are first"):
-        point_in_time.target("yesterday", kept, "db")
+        point_in_time.restore_to("yesterday", kept, "db")
     with pytest.raises(InvalidInput, match="no backup of db"):
-        point_in_time.target("latest", Kept(), "db")
+        point_in_time.restore_to("latest", Kept(), "db")

@@ -88,11 +88,11 @@ def test_each_moment_and_point_starts_from_the_newest_backup_of_its_own_past(see
     for minute, (era, log) in life.past.items():
         before = {label: life.past[at] for label, at in life.backups.items() if at <= minute}
         wanted = [label for label, (its_era, its_log) in before.items() if its_era == era and log[: len(its_log)] == its_log][-1]
-        for target in (time(minute, 30), points[f"p{minute}"], *([None] if minute == max(life.past) else [])):
-            plan = found.plan(target)
+        for restore_to in (time(minute, 30), points[f"p{minute}"], *([None] if minute == max(life.past) else [])):
+            plan = found.plan(restore_to)
             assert plan.backup.label == wanted
             assert plan.options[-1] == f"--target-timeline={'current' if before[wanted][1][-1] == log[-1] else log[-1]}"
-            assert plan.last == ("" if target else f"{log[-1]:08X}{len(log):016X}")
+            assert plan.last == ("" if restore_to else f"{log[-1]:08X}{len(log):016X}")
     with pytest.raises(NotFound, match="no backup"):
         found.plan(time(0, 9))
 

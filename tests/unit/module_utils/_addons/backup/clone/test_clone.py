@@ -60,8 +60,8 @@ def test_a_doubtful_mask_is_refused(tmp_path, settings, said):
 @pytest.mark.parametrize("kind", ["postgres", "rds", "mysql", "volume", "bucket"])
 @pytest.mark.parametrize("has_backups", [False, True])
 def test_no_data_arrives_unmasked_unless_the_inventory_names_it(kind, has_backups):
-    part = BackupTarget("shop-new", kind)
-    bare, masked = [plan.Step(part, part, "")], [plan.Step(part, part, "script")]
+    target = BackupTarget("shop-new", kind)
+    bare, masked = [plan.Step(target, target, "")], [plan.Step(target, target, "script")]
     with pytest.raises(SlipwayError, match=r"no mask.*unmasked: \[shop-new\]"):
         plan.check_exposure(bare, ["shop-db"], has_backups)
     plan.check_exposure(bare, ["shop-new"], has_backups)

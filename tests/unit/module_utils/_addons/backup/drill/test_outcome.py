@@ -31,7 +31,7 @@ STEPS = ("kept", "save", "restore", "finish", "fingerprint", "check", "survey", 
 
 @dataclass
 class Server:
-    """A kind whose parts share their points. Each step takes ``seconds``, and the one that is ``broken`` fails."""
+    """A kind whose targets share their points. Each step takes ``seconds``, and the one that is ``broken`` fails."""
 
     age: float | None = 10
     logged: bool = True
@@ -53,40 +53,40 @@ class Server:
     def now(self):
         return START + timedelta(seconds=self.time)
 
-    def kept(self, parts, *, flush=True):
+    def kept(self, targets, *, flush=True):
         assert not flush
         self.step("kept")
         if self.age is None:
-            return [Kept() for _ in parts]
+            return [Kept() for _ in targets]
         last = self.now() - timedelta(seconds=self.age)
-        return [Kept([Point(part.name, last)], (START, last) if self.logged else None) for part in parts]
+        return [Kept([Point(target.name, last)], (START, last) if self.logged else None) for target in targets]
 
-    def save(self, parts, name, *, quick=False, prove=False):
+    def save(self, targets, name, *, quick=False, prove=False):
         assert (quick, prove) == (True, True)
         self.step("save")
-        return [Point(part.name, self.now(), name, fingerprint=ROWS, changed=self.changed) for part in parts]
+        return [Point(target.name, self.now(), name, fingerprint=ROWS, changed=self.changed) for target in targets]
 
-    def restore(self, parts, target, label, namespace=""):
+    def restore(self, targets, restore_to, label, namespace=""):
         self.step("restore")
-        return [Copy(label, namespace) for _ in parts]
+        return [Copy(label, namespace) for _ in targets]
 
-    def finish(self, part, copy):
+    def finish(self, target, copy):
         self.step("finish")
         return copy
 
-    def survey(self, parts, namespace):
+    def survey(self, targets, namespace):
         self.step("survey")
-        return [self.older for _ in parts]
+        return [self.older for _ in targets]
 
-    def fingerprint(self, part, copy=None):
+    def fingerprint(self, target, copy=None):
         self.step("fingerprint")
         return self.copy
 
-    def check(self, part, copy):
+    def check(self, target, copy):
         self.step("check")
         return []
 
-    def discard(self, part, copy):
+    def discard(self, target, copy):
         assert copy.namespace == "drill"
         self.step("discard")
 

@@ -209,35 +209,35 @@ def test_users_add_claims_and_overrule_the_roles() -> None:
     names = ("shop/shop-data", "shop/shop-tmp", "shop/old", "shop/left", "amqp/jobs", "charts/data-search-0", "charts/data-search-1", "charts/cache")
     cluster: Any = Cluster(*names, old={claims.COPY: "old1"})
     assert claims.undeclared(cluster, declared(ROLES)) == ["charts/cache", "charts/data-search-0", "charts/data-search-1", "shop/left"]
-    parts, warnings = parts_with(
+    targets, warnings = parts_with(
         cluster,
         {"namespace": "shop", "claim": "*-tmp", "dispensable": "thumbnails"},
         {"namespace": "amqp", "claim": "jobs"},
         {"namespace": "charts", "claim": "data-search-*", "service": "search"},
         {"namespace": "charts", "claim": "*", "dispensable": "caches"},
     )
-    saved = {part.claim: (part.kind, part.services) for part in parts if not part.dispensable}
+    saved = {target.claim: (target.kind, target.services) for target in targets if not target.dispensable}
     assert saved == {"shop-data": ("volume", ("shop",)), "jobs": ("volume", ("shop",))} | {f"data-search-{n}": ("volume", ("search",)) for n in (0, 1)}
-    assert (claims.undeclared(cluster, parts), warnings) == (["shop/left"], [])
+    assert (claims.undeclared(cluster, targets), warnings) == (["shop/left"], [])
 
 
 def test_the_claims_of_charts_are_saved_unless_they_are_dispensable() -> None:
     def parts(cluster: Any, earlier: Any = ()) -> tuple[list[BackupTarget], list[str]]:
         wishes = [settings.Claim("charts", "cache*", dispensable="a cache"), settings.Claim("charts", "logs", may_change=("*",))]
         entries, warnings = task._entries(cluster, wishes, ROLES | {"backup": {"backups": earlier}}, ["charts", "amqp"])
-        return [part for part in declared(ROLES | {"backup": {"backups": entries}}) if not part.dispensable], warnings
+        return [target for target in declared(ROLES | {"backup": {"backups": entries}}) if not target.dispensable], warnings
 
     found, warnings = parts(Cluster("charts/data-0", "charts/cache-0", "charts/logs", "amqp/jobs", "other/data"))
-    accepted = {part.claim: part.declared.get("may_change") for part in found}
+    accepted = {target.claim: target.declared.get("may_change") for target in found}
     assert (accepted, warnings) == ({"data-0": None, "logs": ["*"], "shop-data": None, "shop-tmp": None}, [])
-    later, [warning] = parts(Cluster("charts/logs"), [part.declared for part in found if part.role == "backup"])
+    later, [warning] = parts(Cluster("charts/logs"), [target.declared for target in found if target.role == "backup"])
     assert (later, "charts/data-0" in warning) == (found, True)
 
 
 def test_a_lost_claim_stays_a_part() -> None:
     wish = {"namespace": "charts", "claim": "data-*"}
     before, _ = parts_with(Cluster("charts/data-0"), wish)
-    after, warnings = parts_with(Cluster(), wish, earlier=[part.declared for part in before if part.role == "backup"])
+    after, warnings = parts_with(Cluster(), wish, earlier=[target.declared for target in before if target.role == "backup"])
     assert after == before
     assert "there is no such claim" in warnings[0]
 

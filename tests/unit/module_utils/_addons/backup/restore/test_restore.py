@@ -37,7 +37,7 @@ class Killed(BaseException):
 
 
 class World:
-    """``rows``: by part and label; "" is the live data. It is every kind, and is killed when it has used its ``steps``."""
+    """``rows``: by target and label; "" is the live data. It is every kind, and is killed when it has used its ``steps``."""
 
     stops_services = True
 
@@ -70,36 +70,36 @@ class World:
         return name
 
     def kept(self, same, exact):
-        return [Kept([Point(part.name, MONDAY, "monday"), Point(part.name, MONDAY + timedelta(1), f"only-{part.kind}")]) for part in same]
+        return [Kept([Point(target.name, MONDAY, "monday"), Point(target.name, MONDAY + timedelta(1), f"only-{target.kind}")]) for target in same]
 
-    def restore(self, same, target, label):
-        for part in same:
+    def restore(self, same, restore_to, label):
+        for target in same:
             self.step()
-            self.rows[part.name, label] = target.at.isoweekday()
+            self.rows[target.name, label] = restore_to.at.isoweekday()
         return [Copy(label) for _ in same]
 
-    def fingerprint(self, part, copy=None):
-        if (rows := self.rows.get((part.name, copy.label if copy else ""))) is None:
+    def fingerprint(self, target, copy=None):
+        if (rows := self.rows.get((target.name, copy.label if copy else ""))) is None:
             raise CommandFailed("no such data")
         return {"orders": Item(rows, "")}
 
-    def check(self, part, copy):
+    def check(self, target, copy):
         return self.damage
 
-    def swap(self, part, label, keep_as):
-        assert not any(self.pods()[name] for name in part.services)
+    def swap(self, backup_target, label, keep_as):
+        assert not any(self.pods()[name] for name in backup_target.services)
         if label == self.broken:
             raise CommandFailed("the disk is full")
         for source, target in (("", keep_as), (label, "")):
-            if (part.name, label) in self.rows and (part.name, source) in self.rows and (part.name, target) not in self.rows:
+            if (backup_target.name, label) in self.rows and (backup_target.name, source) in self.rows and (backup_target.name, target) not in self.rows:
                 self.step()
-                self.rows[part.name, target] = self.rows.pop((part.name, source))
+                self.rows[backup_target.name, target] = self.rows.pop((backup_target.name, source))
 
-    def copies(self, part):
-        return [Copy(label) for name, label in self.rows if name == part.name and label]
+    def copies(self, target):
+        return [Copy(label) for name, label in self.rows if name == target.name and label]
 
-    def discard(self, part, copy):
-        self.rows.pop((part.name, copy.label), None)
+    def discard(self, target, copy):
+        self.rows.pop((target.name, copy.label), None)
 
 
 @pytest.fixture
@@ -262,7 +262,7 @@ def test_the_old_data_of_a_load_returns_like_that_of_a_restore(world):
 
 
 def test_a_teardown_dumps_rds_although_its_wal_would_do_for_a_release(monkeypatch):
-    monkeypatch.setattr(Rds, "_dump", lambda self, part, name: Point(part.name, MONDAY, name, "a dump"))
+    monkeypatch.setattr(Rds, "_dump", lambda self, target, name: Point(target.name, MONDAY, name, "a dump"))
     results = {"postgres": {"instance_arn": "arn:db:shop", "psql": {"namespace": "postgres"}}}
     context = targets.BackupContext("prod", None, results, None, print)
     [point] = save.save(context, [targets.BackupTarget("shop-db", "rds")], "teardown", quick=True, last=True)

@@ -132,22 +132,22 @@ class Shop(Town):
         return {name: each["spec"]["containers"][0]["image"][-1] for name, each in found.items()}
 
     def kept(self, same, exact):
-        return [Kept([Point(part.name, MONDAY, POINT)]) for part in same]
+        return [Kept([Point(target.name, MONDAY, POINT)]) for target in same]
 
-    def restore(self, same, target, label):
+    def restore(self, same, restore_to, label):
         self.copy = Copy(label)
         return [self.copy]
 
-    def copies(self, part):
+    def copies(self, target):
         return [self.copy]
 
-    def fingerprint(self, part, copy=None):
+    def fingerprint(self, target, copy=None):
         return {"orders": Item(1, "")}
 
     def check(self, *_):
         return []
 
-    def swap(self, part, label, keep_as):
+    def swap(self, target, label, keep_as):
         self.at_swap = self.pods()
 
 

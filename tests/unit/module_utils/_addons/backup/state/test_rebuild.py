@@ -143,7 +143,7 @@ def test_no_empty_start_in_silence_and_the_old_state_returns_after_one(shop: Sho
     assert shop.run("backup_start").notes == []
 
     with pytest.MonkeyPatch.context() as patch:  # the volume's own backups are not the subject
-        patch.setattr(task.rebuild.Rebuild, "targets", lambda *_: {})
+        patch.setattr(task.rebuild.Rebuild, "restore_to", lambda *_: {})
         plan = shop.run("backup_rebuild", step="plan").plan
         shop.run("backup_rebuild", step="files", plan=plan)
     with pytest.raises(Conflict, match="a rebuild of prod has not ended"):
@@ -168,7 +168,7 @@ def test_a_rebuild_opens_the_store_through_vault_and_brings_its_secrets_back(sho
         Given.of(shop.backups).settings.store.key_file.unlink()
         shop.lose_all()
         server.post("secret/destroy/slipway/prod/session", versions=[1])
-        monkeypatch.setattr(task.rebuild.Rebuild, "targets", lambda *_: {})
+        monkeypatch.setattr(task.rebuild.Rebuild, "restore_to", lambda *_: {})
         with server.sealed(), pytest.raises(Unreachable, match="sealed"):
             shop.run("backup_rebuild", step="plan")
         shop.run("backup_rebuild", step="records", plan=shop.run("backup_rebuild", step="plan").plan)
@@ -281,7 +281,7 @@ def test_the_successor_of_a_lost_rds_instance_is_no_part_of_the_history_that_is_
     monkeypatch.setitem(RESULTS, "postgres_result", {"backups": [{"name": "shop-db", "kind": "rds", "service": "shop"}]})
     monkeypatch.setattr(cluster_access.ClusterAccess, "rds_name", "slipway-prod")
     monkeypatch.setattr(losses, "has_instance", lambda _: True)
-    monkeypatch.setattr(task.rebuild.Rebuild, "targets", lambda *_: {})
+    monkeypatch.setattr(task.rebuild.Rebuild, "restore_to", lambda *_: {})
     shop.fill("password")
     shop.run("backup_state")
     monkeypatch.setattr(losses, "has_instance", lambda _: False)
@@ -301,7 +301,7 @@ def test_a_lost_claim_returns_without_the_points_of_its_successor(shop: Shop, mo
     shop.api.objects[CLAIM]["metadata"]["creationTimestamp"] = "2026-12-03T00:00:00Z"
     for named, point in (("", points[1]), ("a-history", points[2])):
         plan = notes.Plan("a-history", "", "latest", {"to": "", "history": named})
-        assert task.rebuild.Rebuild(cluster_access.ClusterAccess({}, StateBackend.of(shop.home), print), plan).targets(True) == {"shop-files": point}
+        assert task.rebuild.Rebuild(cluster_access.ClusterAccess({}, StateBackend.of(shop.home), print), plan).restore_to(True) == {"shop-files": point}
 
 
 def test_a_state_keeps_all_bytes_and_follows_its_registry() -> None:

@@ -205,13 +205,13 @@ def test_the_wal_that_came_after_the_copy_of_a_store_follows_it(site: Site) -> N
     labels = {"app.kubernetes.io/name": "postgres", "app.kubernetes.io/component": "database"}
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "postgres-0", "namespace": "default", "labels": labels}}
     site.api.put("/api/v1/namespaces/default/pods/postgres-0", pod)
-    site.settings, parts = {"store": {"path": "new"}}, [BackupTarget("shop-db", "postgres", "default")]
+    site.settings, targets = {"store": {"path": "new"}}, [BackupTarget("shop-db", "postgres", "default")]
     site.ensure()
-    assert "still archives its WAL" in moving.catch_up(site.opened(), parts)[0]
+    assert "still archives its WAL" in moving.catch_up(site.opened(), targets)[0]
     site.ensure()
     pod["metadata"]["annotations"] = {moving.PLACE: str(new)}
     site.api.put("/api/v1/namespaces/default/pods/postgres-0", pod)
-    assert moving.catch_up(site.opened(), parts) == []
+    assert moving.catch_up(site.opened(), targets) == []
     assert [(new / each).read_bytes() for each in segments] == [b"copied", b"late"]
     assert store.remembered(site.given()).left == ""
 
