@@ -1,6 +1,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tell whether other requests would save a node. Only that saves money: room that a service gives up is idle."""
+"""Tell whether the advised requests would save a node. Only that saves money: room that a service gives up is idle.
+
+A pod's ``workload`` is the tuple (service, component, process), or None if it belongs to no service.
+A ``bound`` pod can't move to another node: it belongs to a DaemonSet, or to the node itself.
+"""
 
 from __future__ import annotations
 
@@ -30,18 +34,32 @@ def saving(priced: Priced, pods: Sequence[Pod], advised: Mapping[tuple[str, str,
     """Pack the pods that run now with their requests and with the advice, and compare. ``advised``: the requests of a pod, by workload."""
     nodes = sorted((each for each in priced.nodes if each.takes_pods), key=lambda each: (-each.room["cpu"], -each.room["memory"], each.name))
     names = {each.name for each in nodes}
-    before = [each for each in pods if each.node in names and not (each.workload and each.workload[1] == JOB)]
+    before = [each for each in pods if each.node in names and not _is_scheduled_job(each)]
     if not any(each.workload for each in before):
         reason = "no service has pods" if priced.nodes else "the nodes can't be read"
         return Saving(None, None, f"It is unknown whether smaller requests would save a node: {reason}.")
     after = [replace(each, requests=advised.get(each.workload, each.requests)) if each.workload else each for each in before]
-    least = min(len({each.labels.get(ZONE) for each in nodes}), max(Counter(each.workload for each in before if each.workload).values()))
+    least = _fewest_nodes(nodes, before)
     now, then = (max(least, _needed(nodes, each)) for each in (before, after))
     if now != then:
         return _other_number([priced.monthly[each.name] for each in nodes], now, then)
     if cheaper := _smaller_nodes(priced.auto_region, before, after, least):
         return Saving(0, float(cheaper), f"The advice would save no node, but Auto Mode could choose smaller ones, for about ${cheaper:,.2f} a month less.")
     return Saving(0, 0.0, _no_node(len(nodes), now, least, before != after))
+
+
+def _is_scheduled_job(pod: Pod) -> bool:
+    if not pod.workload:
+        return False
+    _service, component, _process = pod.workload
+    return component == JOB
+
+
+def _fewest_nodes(nodes: Sequence[Node], pods: Sequence[Pod]) -> int:
+    """Return the number of nodes that even the smallest pods need, because replicas spread over the zones."""
+    zones = {node.labels.get(ZONE) for node in nodes}
+    replicas = Counter(pod.workload for pod in pods if pod.workload)
+    return min(len(zones), max(replicas.values()))
 
 
 def _other_number(monthly: Sequence[Decimal | None], now: int, then: int) -> Saving:
@@ -74,14 +92,23 @@ def _needed(nodes: Sequence[Node], pods: Sequence[Pod]) -> int:
             free[pod.node] = _less(free[pod.node], pod)
     rooms = list(free.values())
     empty, used = rooms[0], 1
-    for pod in sorted((each for each in pods if not each.bound), key=lambda each: -max(each.requests[name] / (nodes[0].room[name] or 1) for name in RESOURCES)):
+    movable = [pod for pod in pods if not pod.bound]
+    for pod in sorted(movable, key=lambda each: -_largest_share(each, nodes[0])):
         at = next((at for at, room in enumerate(rooms) if min(_less(room, pod)) >= 0), len(rooms))
-        rooms[at : at + 1] = [_less(rooms[at] if at < len(rooms) else empty, pod)]
+        if at == len(rooms):  # it fits nowhere, so add a node
+            rooms.append(empty)
+        rooms[at] = _less(rooms[at], pod)
         used = max(used, at + 1)
     return used
 
 
+def _largest_share(pod: Pod, node: Node) -> float:
+    """Return the share of the node's CPU or memory that the pod requests, whichever is larger."""
+    return max(pod.requests[name] / (node.room[name] or 1) for name in RESOURCES)
+
+
 def _less(room: Sequence[int], pod: Pod) -> list[int]:
+    """Return the CPU, the memory and the number of pods that are still free after placing the pod."""
     return [room[0] - pod.requests["cpu"], room[1] - pod.requests["memory"], room[2] - 1]
 
 

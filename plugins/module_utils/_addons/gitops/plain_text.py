@@ -1,6 +1,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep credentials and encrypted values out of the GitOps repository. Messages name their places, never their values."""
+"""Keep credentials out of the GitOps repository. Messages say where a value is, never what it is.
+
+A value is reported for one of three reasons:
+
+- Its *shape*: it has the format of a known kind of credential, such as a private key. That can't be waived.
+- It contains one of the ``vault_values``: the decrypted texts of what the inventory encrypts with ansible-vault.
+- The name of its setting, such as ``password``, suggests a credential.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +35,10 @@ _FOR_A_CHART = "name a Secret in its values, or write `pulled: false` in its ite
 
 @dataclass(frozen=True)
 class Leak:
-    """``subject``: its name in a waiver; empty if its form leaves no doubt."""
+    """A value at ``path`` in the object or chart ``owner``. ``kind``: what it is, in words for the message.
+
+    ``subject``: its name in a waiver; empty if its shape proves that it is a credential.
+    """
 
     owner: str
     path: Path
@@ -38,7 +48,7 @@ class Leak:
 
     @property
     def is_guess(self) -> bool:
-        """Whether only its name tells."""
+        """Whether the name of its setting is the only sign of a credential."""
         return self.kind == _NAMED
 
     def problems(self, waivers: Waivers) -> list[Problem]:
@@ -48,21 +58,21 @@ class Leak:
         return waivers.problems(PLAIN_TEXT, self.subject, problem) if self.subject else [problem]
 
 
-def in_manifests(manifests: Sequence[Object], encrypted: Collection[str]) -> Iterator[Leak]:
+def in_manifests(manifests: Sequence[Object], vault_values: Collection[str]) -> Iterator[Leak]:
     for manifest in manifests:
         name = manifest["metadata"]["name"]
         found = {each.path: each for each in credentials.find(manifest)}
-        for path, kind, is_sure in _kinds(manifest, found, encrypted):
+        for path, kind, is_sure in _kinds(manifest, found, vault_values):
             # The names of ConfigMaps and Jobs change with their content, and a waiver must outlast that.
             subject = "" if is_sure else f"{service_of(manifest) or name}/{_setting(manifest, path)}"
             yield Leak(f"{manifest['kind']} {name}", path, kind, _FOR_A_SERVICE, subject)
 
 
-def in_charts(charts: Sequence[Mapping[str, Any]], encrypted: Collection[str]) -> Iterator[Leak]:
+def in_charts(charts: Sequence[Mapping[str, Any]], vault_values: Collection[str]) -> Iterator[Leak]:
     for chart in charts:
         owner, written = f"the chart {chart['name']}", {key: chart.get(key) for key in ("chart", "repository", "values")}
         found = {each.path: each for each in credentials.find(written) if not _names_a_key(each)}
-        for path, kind, is_sure in _kinds(written, found, encrypted):
+        for path, kind, is_sure in _kinds(written, found, vault_values):
             yield Leak(owner, path, kind, _FOR_A_CHART, "" if is_sure else f"{chart['name']}/{'.'.join(path)}")
         for path, text in credentials.texts(written, ()):
             if path[0] != "values" and credentials.without_login(text) != text:
@@ -72,19 +82,22 @@ def in_charts(charts: Sequence[Mapping[str, Any]], encrypted: Collection[str]) -
 def _kinds(
     value: Mapping[str, Any],
     found: Mapping[Path, credentials.Found],
-    encrypted: Collection[str],
+    vault_values: Collection[str],
 ) -> Iterator[tuple[Path, str, bool]]:
-    """Yield each place with the kind of its value, and whether that is a credential beyond doubt."""
+    """Yield the path and the kind of each suspect value, and whether its shape proves that it is a credential."""
     kinds = dict.fromkeys(found, _NAMED)
-    kinds |= {path: _ENCRYPTED for path, text in credentials.texts(value, ()) if _reveals(path, text, encrypted)}
+    kinds |= {path: _ENCRYPTED for path, text in credentials.texts(value, ()) if _reveals(path, text, vault_values)}
     for path, kind in kinds.items():
         shape = found[path].shape if path in found else ""
         yield path, shape or kind, bool(shape)
 
 
-def _reveals(path: Path, text: str, encrypted: Collection[str]) -> bool:
-    """Names, ports and labels may equal a short value by chance, so that counts only where people write free text."""
-    for value in filter(None, (each.strip() for each in encrypted)):
+def _reveals(path: Path, text: str, vault_values: Collection[str]) -> bool:
+    """Tell whether ``text`` contains a vault value.
+
+    Names, ports and labels may equal a short value by chance, so that counts only where people write free text.
+    """
+    for value in filter(None, (each.strip() for each in vault_values)):
         if value not in text:
             continue
         is_word = len(value) >= _SHORTEST_WORD and re.search(rf"(?<![\w./-]){re.escape(value)}(?![\w./-])", text)

@@ -1,6 +1,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the keys that a merge by lines has doubled in YAML or JSON. Readers refuse those, or drop one in silence."""
+"""Find the duplicate keys that a line-by-line merge has created in YAML or JSON.
+
+An upgrade merges the team's edits into newly generated files. If both sides add the same key, parsers refuse the
+result, or silently drop one of the values.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,11 @@ _TAGS = ("!reference", "!unsafe", "!vault")
 
 @dataclass(frozen=True)
 class Doubled:
-    """``keys``: those that lead to it, without the places in lists. ``blocks``: the lines of each occurrence."""
+    """A key that occurs more than once in a mapping.
+
+    ``keys``: its path without list indexes, such as ``("jobs", "steps", "name")``.
+    ``blocks``: the lines of each occurrence with its value, counted from 0.
+    """
 
     keys: tuple[str, ...]
     blocks: Sequence[range]
@@ -44,20 +52,23 @@ def newly(before: File, after: File) -> list[Doubled]:
 
 
 def with_key_lines(lost: Sequence[Lost], before: File, after: File) -> list[Lost]:
-    """Mark the lost lines that would double a key of ``after`` if they were put back."""
+    """Set ``key_line`` on each line in ``lost`` that would duplicate a key of ``after`` if it were put back.
+
+    ``lost``: the team's lines in ``before`` that the merge could not carry over to ``after``.
+    """
     if not lost:
         return []
-    places = {line.number - 1 for line in lost if line.text is not None}
+    lost_indexes = {line.number - 1 for line in lost if line.text is not None}
     present = dict(_keys(after))
     key_lines: dict[int, int] = {}
     for path, block in _keys(before):  # an inner key follows the outer one, and replaces it
-        if block.start in places and path in present:
-            key_lines |= dict.fromkeys(places.intersection(block), present[path].start + 1)
+        if block.start in lost_indexes and path in present:
+            key_lines |= dict.fromkeys(lost_indexes.intersection(block), present[path].start + 1)
     return [replace(line, key_line=key_lines.get(line.number - 1)) for line in lost]
 
 
 def _keys(file: File) -> Iterator[tuple[tuple[str | int, ...], range]]:
-    """Yield the path of each key, with the places in lists, and its lines."""
+    """Yield the path and the lines of each key. A path starts with the document's index, and includes list indexes."""
     lines, seen = lines_of(file.text), set[int]()
 
     def walk(node: yaml.Node, path: tuple[str | int, ...]) -> Iterator[tuple[tuple[str | int, ...], range]]:
@@ -65,7 +76,7 @@ def _keys(file: File) -> Iterator[tuple[tuple[str | int, ...], range]]:
             return
         seen.add(id(node))
         if isinstance(node, yaml.SequenceNode):
-            yield from (found for place, item in enumerate(node.value) for found in walk(item, (*path, place)))
+            yield from (found for index, item in enumerate(node.value) for found in walk(item, (*path, index)))
             return
         for key, value in node.value:
             inner, first = (*path, str(key.value)), file.text.count("\n", 0, key.start_mark.index)
@@ -73,8 +84,8 @@ def _keys(file: File) -> Iterator[tuple[tuple[str | int, ...], range]]:
                 yield inner, _block(lines, first, key.start_mark.column)
             yield from walk(value, inner)
 
-    for place, root in enumerate(_roots(file)):
-        yield from walk(root, (place,))
+    for document_index, root in enumerate(_roots(file)):
+        yield from walk(root, (document_index,))
 
 
 def _repetitions(found: Sequence[Doubled]) -> Counter[tuple[str, ...]]:
@@ -117,12 +128,12 @@ def _roots(file: File) -> list[yaml.Node]:
 def _block(lines: Sequence[str], first: int, column: int) -> range:
     """Return the lines of a key and its value, by their indentation."""
     last = first
-    for place in range(first + 1, len(lines)):
-        content = lines[place].strip()
-        depth = len(lines[place]) - len(lines[place].lstrip())
+    for index in range(first + 1, len(lines)):
+        content = lines[index].strip()
+        depth = len(lines[index]) - len(lines[index].lstrip())
         continues_value = depth == column and content.startswith(("-", "]", "}"))
         if content and (depth > column or continues_value):
-            last = place
+            last = index
         elif content and not content.startswith("#"):
             break
     return range(first, last + 1)

@@ -1,6 +1,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create the further processes and the scheduled jobs of a service: a Deployment or a CronJob each, with the image and the settings of its main container."""
+"""Create a Deployment for each further process of a service, such as a worker, and a CronJob for each scheduled job.
+
+They have the image and the settings of the service's main container. A *companion* is the exception: a process with
+another image, such as a database. A *helper* is a container for which the main one waits, such as a proxy; the pods of
+the processes get the helpers, too.
+"""
 
 from __future__ import annotations
 
@@ -28,11 +33,15 @@ def each(service: Context) -> Iterator[tuple[Context, Process]]:
     for written in workload.processes:
         given = _overrides(service)[written.key].get(written.name, {})
         process = replace(written, **{field: given[key] for key, field in _OVERRIDDEN.items() if key in given})
-        requests, limits = _amounts(service, process, given.get("resources", {}))
-        containers = (*(_as_here(service, one) for one in workload.helpers), replace(process.container, requests=requests, limits=limits))
+        requests, limits = _requests_and_limits(service, process, given.get("resources", {}))
+        helpers = [_with_inventory_resources(service, one) for one in workload.helpers]
+        containers = (*helpers, replace(process.container, requests=requests, limits=limits))
         annotations = {key: text for key, text in workload.annotations.items() if _applies(key, containers)}
         own = replace(workload, containers=containers, annotations=annotations, settle_seconds=process.settle_seconds, startup=None, login=None)
-        yield replace(service, workload=own, service=replace(service.service, requests={}, limits={}), process=process), process
+        # The containers include the service's requests and limits by now. ``pod.amounts`` would apply them again,
+        # and so override those of the process.
+        without_resources = replace(service.service, requests={}, limits={})
+        yield replace(service, workload=own, service=without_resources, process=process), process
 
 
 def _applies(annotation: str, containers: Iterable[Container]) -> bool:
@@ -41,8 +50,8 @@ def _applies(annotation: str, containers: Iterable[Container]) -> bool:
     return domain != "prometheus.io" and (not domain.startswith("container.apparmor.") or any(one.name == name for one in containers))
 
 
-def _as_here(context: Context, container: Container) -> Container:
-    """Return a container with the amounts that the inventory sets for the service's own program."""
+def _with_inventory_resources(context: Context, container: Container) -> Container:
+    """Apply the requests and limits that the inventory sets for the service, if the container runs its own program."""
     if not context.workload.runs_own(container):
         return container
     return replace(container, requests={**container.requests, **context.service.requests}, limits={**container.limits, **context.service.limits})
@@ -52,9 +61,17 @@ def _overrides(context: Context) -> dict[str, Mapping[str, Mapping[str, Any]]]:
     return {"processes": context.service.processes, "cron": context.service.cron}
 
 
-def _amounts(context: Context, process: Process, given: Mapping[str, Mapping[str, Any]]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return requests and limits: those of the main container here, then the process's own, then the inventory's. A request raises an earlier limit."""
-    main = process.container if process.companion else _as_here(context, context.workload.main)
+def _requests_and_limits(
+    context: Context,
+    process: Process,
+    given: Mapping[str, Mapping[str, Any]],
+) -> tuple[dict[str, str], dict[str, str]]:
+    """Merge three layers, of which the last wins: the main container, the process in score.yaml, and ``given``.
+
+    ``given``: the inventory's ``resources`` for this process. A companion inherits nothing from the main container.
+    A request above the limit of an earlier layer raises that limit.
+    """
+    main = process.container if process.companion else _with_inventory_resources(context, context.workload.main)
     requests, limits = dict(main.requests), dict(main.limits)
     for asked, most in ((process.container.requests, process.container.limits), (given.get("requests", {}), given.get("limits", {}))):
         requests |= {name: str(text) for name, text in asked.items()}
@@ -63,8 +80,8 @@ def _amounts(context: Context, process: Process, given: Mapping[str, Mapping[str
     return requests, limits
 
 
-def _number(name: str, amounts: Mapping[str, str]) -> float:
-    return float(quantity.amount(name, amounts[name]) or 0)
+def _number(name: str, quantities: Mapping[str, str]) -> float:
+    return float(quantity.amount(name, quantities[name]) or 0)
 
 
 def manifests(service: Context) -> Iterator[Manifest]:

@@ -56,7 +56,7 @@ def tools_image(kubectl: Kubectl, namespace: str) -> str:
     try:
         found = kubectl.items("pods", labels.WITH_BUSYBOX, namespace)
     except CommandFailed as error:
-        if not (is_forbidden(error) and (image := _published_image(kubectl, error))):
+        if not (is_forbidden(error) and (image := _image_from_published_state(kubectl, error))):
             raise
         return image
     if not found:
@@ -64,8 +64,11 @@ def tools_image(kubectl: Kubectl, namespace: str) -> str:
     return str(found[0]["spec"]["containers"][0]["image"])
 
 
-def _published_image(kubectl: Kubectl, denial: CommandFailed) -> str:
-    """A developer reads no pods of other namespaces."""
+def _image_from_published_state(kubectl: Kubectl, denial: CommandFailed) -> str:
+    """Return PostgreSQL's image for a developer, who may not list the pods of its namespace. Empty if it is unknown.
+
+    The result of the role postgres names the image, and developers may read a copy of that in their own namespace.
+    """
     from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, published
 
     copies = published.Copies(kubectl.client(), kubectl.namespace).read(cache.GROUP, denial)
@@ -79,9 +82,10 @@ def started(kubectl: Kubectl, plan: Plan, seconds: int, progress: Progress) -> I
     name = f"{plan.service[:45].rstrip('-')}-run-{secrets.token_hex(3)}"
     existing = kubectl.items("networkpolicies")
     refused = False  # then there is no pod to warn of
-    with _removed(kubectl, name, lambda line: None if refused else progress(line)) as alive:
+    with _deleted_afterwards(kubectl, name, lambda line: None if refused else progress(line)) as pipe:
         try:
-            created = kubectl.create("pods", pod.pod(name, plan.template, plan.tools, seconds), keep=[alive])
+            # kubectl holds the pipe, too. So if this process is killed, the deletion waits until the pod exists.
+            created = kubectl.create("pods", pod.pod(name, plan.template, plan.tools, seconds), keep=[pipe])
         except CommandFailed as error:
             refused = is_forbidden(error)
             raise
@@ -92,16 +96,17 @@ def started(kubectl: Kubectl, plan: Plan, seconds: int, progress: Progress) -> I
 
 
 @contextmanager
-def _removed(kubectl: Kubectl, name: str, progress: Progress) -> Iterator[int]:
-    """Delete the pod when the yielded descriptor is closed, also after SIGKILL.
+def _deleted_afterwards(kubectl: Kubectl, name: str, progress: Progress) -> Iterator[int]:
+    """Start a detached shell that waits on a pipe and then runs ``kubectl delete pod``. Yield the pipe's writing end.
 
-    It also deletes the pods that reached their deadline because their caller's machine went away.
+    The pipe closes when the block ends or this process dies, so the pod is deleted even after SIGKILL.
+    The shell first deletes earlier one-off pods that reached their deadline because their caller's machine went away.
     """
     delete = shlex.join(kubectl.argv("delete", "pod", "--ignore-not-found", "--timeout=120s"))
     ended = f"--selector={labels.selector('')},{labels.COMPONENT}={labels.RUN} --field-selector=status.phase=Failed --wait=false"
     left = f"the pod {name} may still exist; delete it with: {shlex.join(kubectl.argv('delete', 'pod', name))}"
-    with afterwards(f"{delete} {name}", lambda: progress(left), first=f"{delete} {ended}") as alive:
-        yield alive
+    with afterwards(f"{delete} {name}", lambda: progress(left), first=f"{delete} {ended}") as pipe:
+        yield pipe
 
 
 def _wait(kubectl: Kubectl, name: str, progress: Progress) -> None:

@@ -1,6 +1,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of a rehearsal that need no cluster: ports, names, prerequisites and the report."""
+"""The pieces of ``simulator.rehearsal`` that need no cluster. A rehearsal runs a playbook against a simulated AWS.
+
+The sections test its choice of ports, DNS for pods, the prepared account, the final report, the simulator's process,
+and the command's refusals and lock.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +12,7 @@ import configparser
 import importlib.util
 import json
 import os
+import signal
 import subprocess
 import sys
 from dataclasses import asdict
@@ -25,6 +30,13 @@ from simulator.rehearsal.facts import Facts, RehearsalError
 from simulator.rehearsal.run import Rehearsal
 from simulator.world.parts import REAL, Component
 
+ACCOUNT = "444455556666"
+REGION = "eu-central-1"
+SIMULATOR_ACCOUNT = "123456789012"  # the account of ``running()``
+EXAMPLE_BACKUP_ACCOUNT = "777788889999"  # a placeholder in the example inventories, which a rehearsal replaces
+STAND_IN_BACKUP_ACCOUNT = "999900001111"
+
+# The configuration of CoreDNS in a new cluster.
 COREFILE = """.:53 {
     errors
     kubernetes cluster.local in-addr.arpa ip6.arpa {
@@ -39,13 +51,34 @@ COREFILE = """.:53 {
 
 
 def call(service: str, operation: str, resource: str, write: bool = False, source: str = "moto") -> Call:
-    return Call("2026-11-22T00:00:00+00:00", service, "eu-central-1", "1", operation, write, resource, 200, "", source, {}, 1.0, "")
+    """A successful call, as the simulated AWS records it."""
+    return Call(
+        at="2026-11-22T00:00:00+00:00",
+        service=service,
+        region=REGION,
+        account="1",
+        operation=operation,
+        write=write,
+        resource=resource,
+        status=200,
+        error="",
+        source=source,
+        parameters={},
+        milliseconds=1.0,
+        agent="",
+    )
+
+
+def facts_of(account: str, *, zone: str, people: tuple[str, ...]) -> Facts:
+    """What a rehearsal has read from an inventory. ``people``: the ARNs that get access to the cluster."""
+    return Facts(account=account, region=REGION, profile="", zone=zone, people=people)
 
 
 def test_the_backups_go_to_another_account_than_the_example(tmp_path: Path) -> None:
-    for written, simulated_account in (("777788889999", "999900001111"), ("123456789012", "123456789012")):
+    replaced, unchanged = (EXAMPLE_BACKUP_ACCOUNT, STAND_IN_BACKUP_ACCOUNT), ("123456789012", "123456789012")
+    for written, simulated_account in (replaced, unchanged):
         (tmp_path / "backups.json").write_text(json.dumps({"store": {"bucket": "shop", "account": written}}))
-        store = backups.variables(tmp_path, "eu-central-1", "444455556666")["slipway_backups"]["store"]
+        store = backups.variables(tmp_path, REGION, ACCOUNT)["slipway_backups"]["store"]
         assert store == {"bucket": "shop", "account": simulated_account}
 
 
@@ -56,9 +89,10 @@ def test_ports_are_a_free_block_and_stay(tmp_path: Path) -> None:
     file = tmp_path / "prod.aws" / "ports.json"
     usual = facts.ports(tmp_path / "usual.json", "prod", lambda _: True)
     found = facts.ports(file, "prod", lambda port: port != usual.api)
-    assert {found.registry, found.pull, found.api}.isdisjoint({usual.registry, usual.pull, usual.api}), "a block of which one is taken is not used"
-    assert facts.ports(file, "prod", lambda _: False) == found, "what listens there now is this rehearsal"
-    assert facts.ports(tmp_path / "dev.json", "dev", lambda _: True) != usual, "two that begin at the same time"
+    usual_block = {usual.registry, usual.pull, usual.api}
+    assert usual_block.isdisjoint({found.registry, found.pull, found.api}), "one taken port rules out its block"
+    assert facts.ports(file, "prod", lambda _: False) == found, "the rehearsal itself uses its saved ports"
+    assert facts.ports(tmp_path / "dev.json", "dev", lambda _: True) != usual, "each environment starts elsewhere"
 
 
 def test_no_free_ports(tmp_path: Path) -> None:
@@ -68,12 +102,12 @@ def test_no_free_ports(tmp_path: Path) -> None:
 
 
 def test_facts_come_back_as_the_playbook_wrote_them(tmp_path: Path) -> None:
-    known = Facts("444455556666", "eu-central-1", "", "example.com", ("arn:aws:iam::444455556666:role/admins",))
+    known = facts_of(ACCOUNT, zone="example.com", people=(f"arn:aws:iam::{ACCOUNT}:role/admins",))
     (tmp_path / "facts.json").write_text(json.dumps(asdict(known)))
     assert facts.read(tmp_path / "facts.json") == known
 
 
-# -- names
+# -- DNS
 
 
 def test_pods_ask_the_simulated_aws() -> None:
@@ -94,7 +128,7 @@ def test_a_coredns_that_forwards_nothing() -> None:
 def test_an_account_has_its_zone_and_its_people() -> None:
     people = ("arn:aws:iam::123456789012:role/team/admins", "arn:aws:iam::123456789012:user/ada")
     with running() as aws:
-        known = Facts("123456789012", "eu-central-1", "", "example.com", people)
+        known = facts_of(SIMULATOR_ACCOUNT, zone="example.com", people=people)
         keys = "[default]\naws_access_key_id = AKIASIMULATOR0000001\naws_secret_access_key = simulated/simulated/simulated/simulated0\n"
         assert account.prepare(aws.url, keys, known) == ["the hosted zone example.com, delegated", "the role admins", "the user ada"]
         before = dict(aws.writes)
@@ -111,9 +145,10 @@ def test_an_account_has_its_zone_and_its_people() -> None:
         ("admins", "is not an IAM role or user"),
     ],
 )
-def test_people_who_cannot_be(arn: str, said: str) -> None:
+def test_only_roles_and_users_of_the_account_can_get_access(arn: str, said: str) -> None:
+    known = facts_of(SIMULATOR_ACCOUNT, zone="", people=(arn,))
     with running() as aws, pytest.raises(RehearsalError, match=said):
-        account.prepare(aws.url, "aws_access_key_id = A\naws_secret_access_key = B\n", Facts("123456789012", "eu-central-1", "", "", (arn,)))
+        account.prepare(aws.url, "aws_access_key_id = A\naws_secret_access_key = B\n", known)
 
 
 def test_the_profile_of_the_inventory_has_the_key_and_no_other() -> None:
@@ -139,8 +174,13 @@ def test_what_a_run_ends_with() -> None:
         {"name": "Ensure the EKS cluster", "status": "changed", "why": ""},
         {"name": "Ensure the kind cluster", "status": "skipped", "why": "cluster_provider == 'kind'"},
     ]
-    ran = report.Ran("site.yml", 0, 61.4, tasks, {"changed": 1, "failures": 0})
-    asked = report.Asked(made, ["eks CreateCluster: no such parameter"], [Component("ECR", REAL, "a registry")], ["PostgreSQL is another"])
+    ran = report.Ran("site.yml", status=0, seconds=61.4, tasks=tasks, totals={"changed": 1, "failures": 0})
+    asked = report.Asked(
+        calls=made,
+        violations=["eks CreateCluster: no such parameter"],
+        parts=[Component("ECR", REAL, "a registry")],
+        notes=["PostgreSQL is another"],
+    )
     said = report.lines(ran, asked, ["curl https://hello.example.com/"])
     assert said[0] == "Rehearsed: site.yml in 61 s, status 0, changed 1, failures 0"
     text = "\n".join(said)
@@ -160,12 +200,14 @@ def test_what_a_run_ends_with() -> None:
 
 
 def test_a_run_that_did_nothing() -> None:
-    said = report.lines(report.Ran("site.yml", 4, 0.6), report.Asked([], [], [], []), [])
+    asked = report.Asked(calls=[], violations=[], parts=[], notes=[])
+    said = report.lines(report.Ran("site.yml", status=4, seconds=0.6), asked, [])
     assert said[0] == "Rehearsed: site.yml in 1 s, status 4"
     assert {"Written: nothing", "Tasks: 0 executed, 0 skipped", "Violations of AWS's models: none"} <= set(said)
 
 
 def plugin() -> Any:
+    """Load the Ansible callback that records the tasks of a rehearsal."""
     path = CHECKOUT / "simulator" / "rehearsal" / "callback" / "rehearsal.py"
     spec = importlib.util.spec_from_file_location("rehearsal_callback", path)
     assert spec
@@ -198,6 +240,7 @@ def test_a_task_that_ran_once_is_executed(tmp_path: Path, monkeypatch: pytest.Mo
 
 
 def fake_process(proc: Path, pid: int, *words: str) -> None:
+    """Add a process with this command line to a stand-in for /proc."""
     (proc / str(pid)).mkdir(parents=True)
     (proc / str(pid) / "cmdline").write_bytes(b"\0".join(word.encode() for word in words) + b"\0")
 
@@ -213,15 +256,15 @@ def test_a_simulator_is_known_by_its_folder(tmp_path: Path) -> None:
 def test_a_simulated_aws_starts_once_and_ends(tmp_path: Path) -> None:
     world = tmp_path / "world"
     try:
-        assert process.start(world, {"address": "127.0.0.1"}, "444455556666", "eu-central-1")
+        assert process.start(world, {"address": "127.0.0.1"}, ACCOUNT, REGION)
         pid = process.state(world)["pid"]
-        assert not process.start(world, {"address": "127.0.0.1"}, "444455556666", "eu-central-1"), "it is there"
+        assert not process.start(world, {"address": "127.0.0.1"}, ACCOUNT, REGION), "it is there"
         assert process.running(world) == [pid]
-        os.kill(pid, 9)
+        os.kill(pid, signal.SIGKILL)
         while process.running(world):
             pass
-        assert not process.ready(world), "what its state says is of a process that is gone"
-        assert process.start(world, {"address": "127.0.0.1"}, "444455556666", "eu-central-1")
+        assert not process.ready(world), "the saved state belongs to a dead process"
+        assert process.start(world, {"address": "127.0.0.1"}, ACCOUNT, REGION)
     finally:
         process.stop(world)
     assert process.running(world) == []
@@ -274,7 +317,7 @@ def test_the_machine_is_known_by_its_address_on_the_network_of_the_nodes(tmp_pat
     assert process.gateway("nodes") == "10.89.0.1"
 
 
-def test_two_do_not_change_one_rehearsal(tmp_path: Path) -> None:
+def test_only_one_process_at_a_time_changes_a_rehearsal(tmp_path: Path) -> None:
     path = tmp_path / "run" / "prod.lock"
     other = (
         "import sys, pathlib; from simulator.rehearsal import lock; lock.take(pathlib.Path(sys.argv[1]), 'it'); print('taken', flush=True); sys.stdin.read()"

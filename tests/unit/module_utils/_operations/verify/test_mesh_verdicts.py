@@ -1,5 +1,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""The mesh check of ``verify``: its verdict on what the probes saw, and how it reads a pod's identity over TLS."""
+
 from __future__ import annotations
 
 import socket
@@ -14,11 +16,21 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
 from cryptography import x509
 from support import pki
 
-GOOD = mesh.Seen("ns/a/sa/shop", "spiffe://cluster.local/ns/a/sa/shop", "", ports=[80, 90], exempt=[], admitted=[80, 90], plain=[], forbidden=[])
+# A service that passes. Each case below changes some of these fields.
+GOOD = mesh.Seen(
+    account="ns/a/sa/shop",  # the ServiceAccount shop in the namespace a
+    identity="spiffe://cluster.local/ns/a/sa/shop",  # the name in the pod's certificate
+    error="",
+    ports=[80, 90],
+    exempt=[],  # ports at which plain text is allowed
+    admitted=[80, 90],  # ports that answered a permitted pod in the mesh
+    plain=[],  # ports that answered a request without TLS
+    forbidden=[],  # ports that answered a pod which no policy names
+)
 
 
 @pytest.mark.parametrize(
-    ("seen", "verdict", "said"),
+    ("changes", "verdict", "reason"),
     [
         ({}, "PASS", "a plain request was refused at ports 80 and 90"),
         ({"identity": "spiffe://example.com/ns/a/sa/shop"}, "PASS", "example.com"),
@@ -32,13 +44,15 @@ GOOD = mesh.Seen("ns/a/sa/shop", "spiffe://cluster.local/ns/a/sa/shop", "", port
         ({"admitted": []}, "UNKNOWN", "proves nothing"),
     ],
 )
-def test_verdicts(seen, verdict, said):
-    judgement = mesh.judge(replace(GOOD, **seen))
-    assert (judgement.verdict, said in judgement.reason) == (verdict, True), judgement.reason
+def test_verdicts(changes, verdict, reason):
+    judgement = mesh.judge(replace(GOOD, **changes))
+    assert judgement.verdict == verdict, judgement.reason
+    assert reason in judgement.reason
 
 
 @pytest.mark.parametrize("trusted", [True, False])
 def test_the_identity_is_read_through_any_connection(tmp_path, trusted):
+    """The pod demands a client certificate and ends the handshake, but it has shown its own certificate by then."""
     name = "spiffe://cluster.local/ns/hello/sa/hello"
     now = datetime.now(UTC)
     valid = {"begins": now - timedelta(days=1), "ends": now + timedelta(days=1)}
