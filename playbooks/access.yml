@@ -1,6 +1,8 @@
 ---
 # ansible-playbook playbooks/access.yml -i prod [-e path=~/.kube/prod]
 # Writes a kubeconfig for kubectl, with the namespace of the services. Changes nothing in the environment.
+# ./slipway passes `door`: the file in which it caches how to reach the environment.
+# tasks/checks/score.yml sets __slipway_score.
 - name: Write a kubeconfig
   hosts: all
   gather_facts: false
@@ -15,7 +17,7 @@
       ansible.builtin.include_tasks: tasks/checks/score.yml
       when: door is defined and slipway_services | rejectattr('name', 'defined') | length > 0
 
-    - name: Note the way to the environment for ./slipway
+    - name: Cache how ./slipway reaches the environment
       slipway.platform.inventory_cache:
         home: "{{ slipway.home }}"
         path: "{{ door }}"
@@ -30,8 +32,8 @@
         __read: "{{ __slipway_score.services | default({}) }}"
       when: door is defined
 
-    # ./slipway names the file of its note, and needs no more: its user may have a kubeconfig of their own.
-    - name: End if only the note is wanted
+    # ./slipway needs only the cache: its user may have a kubeconfig of their own.
+    - name: End if only the cache is wanted
       ansible.builtin.meta: end_play
       when: door is defined
 

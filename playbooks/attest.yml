@@ -2,6 +2,7 @@
 # ansible-playbook playbooks/attest.yml -i prod -e about=on-call -e "text='Ada and Bob take weekly turns'" -e signer=ada -e key=~/keys/ada.key [-e days=90]
 #   -e answers=FOLDER    the folder with answers.yml, instead of audit/<environment> in the project; then no inventory is needed
 # Signs a statement about an item of the audit that only people can answer. Commit the file that it writes.
+# vars/audit.yml sets the variables __audit_*.
 - name: Sign an attestation for the audit
   hosts: localhost
   gather_facts: false

@@ -1,8 +1,11 @@
 ---
 # ansible-playbook playbooks/audit.yml -e kubeconfig=FILE [-e context=NAME] [-e namespaces=A,B] [-e answers=FOLDER] [-e output=FOLDER] [-e strict=true]
 # ansible-playbook playbooks/audit.yml -i prod [-e probes=all]
-# Answers 40 items of readiness for production, on any cluster. Only probes that you name act on it. It writes audit.html, audit.json and audit.xml.
+# Checks any cluster against 40 items of production readiness, and writes audit.html, audit.json and audit.xml.
+# It only reads the cluster, except for the probes (active tests) that you name.
 # Exit status: 2 if an item fails, or with strict=true if one is unknown; otherwise 0.
+# vars/audit.yml sets __audit_inventory (whether the inventory is read), __audit_name and __audit_answers.
+# tasks/operations/audit_environment.yml sets __slipway_audited.
 - name: Audit the cluster
   hosts: localhost
   gather_facts: false
@@ -10,9 +13,11 @@
   vars:
     slipway_stage: audit
     slipway_reads: true
-    __slipway_probes: "{{ probes.split(',') | map('trim') | select if probes | default('') is string and probes is defined else probes | default([]) }}"
+    # `probes` is a list, or a text with commas.
+    __probes: "{{ probes | default([]) }}"
+    __slipway_probes: "{{ __probes.split(',') | map('trim') | select if __probes is string else __probes }}"
     __kubeconfig: "{{ slipway.kubeconfig if __audit_inventory else kubeconfig | default(lookup('ansible.builtin.env', 'KUBECONFIG')) }}"
-    # The name namespace is Jinja's own, so only a lookup finds the variable.
+    # In Jinja, `namespace` is a built-in function, so only a lookup finds the variable of that name.
     __namespace: "{{ lookup('ansible.builtin.vars', 'namespace', default=[slipway_namespace] if __audit_inventory else []) }}"
   tasks:
     - name: Check the inventory and the report, and read the results of the roles
@@ -34,7 +39,7 @@
       ansible.builtin.include_tasks: tasks/operations/audit_environment.yml
       when: __audit_inventory
 
-    - name: Answer the items
+    - name: Answer the items of the checklists
       slipway.platform.audit:
         kubeconfig: "{{ __kubeconfig }}"
         context: "{{ context | default('') }}"
@@ -42,6 +47,7 @@
         name: "{{ __audit_name }}"
         environment: "{{ __slipway_audited | default({}) }}"
         probes: "{{ __slipway_probes }}"
+        # The folder with the team's answers. The default folder need not exist.
         answers: "{{ __audit_answers if answers is defined or (__audit_inventory and __audit_answers is directory) else omit }}"
         directory: "{{ output | default(slipway_state_dir ~ '/reports' if __audit_inventory else '.slipway/audit') }}"
         page: "{{ report | default(omit) }}"

@@ -4,11 +4,13 @@
 # both then check that the new ones are served. With strict=true, warnings and certificates that could not be checked are failures, too.
 # Exit status: 0 if no certificate is worse than a warning, 3 if one could not be checked, 2 if one is critical or expired, or if a task failed.
 # Without the callback exit_status, 2 takes the place of 3.
+# vars/certificates.yml sets the variables __certificates_* that this file does not. tasks/state/lease.yml sets
+# __slipway_lease, and tasks/state/read_results.yml sets __slipway_returned.
 - name: Read the certificates of servers
   hosts: all
   gather_facts: false
   vars:
-    # The filter default would take a variable that can't be evaluated for one that is not set.
+    # The filter `default` would treat a variable that can't be evaluated as if it were not set.
     __certificates_set: &set "{{ query('ansible.builtin.varnames', '^certificates_') }}"
     __certificates_files: "{{ certificates_host_files if 'certificates_host_files' in __certificates_set else [] }}"
     __certificates_endpoints: >-
@@ -95,7 +97,7 @@
         - renew is defined
         - not __slipway_lease.asleep | default(__slipway_returned.asleep) | default('') or renew | string == 'all' or __certificates_renewal.due | length > 0
 
-    - name: Ensure alerts know the certificates
+    - name: Ensure the certificates' metrics for alerts
       slipway.platform.k8s_apply:
         kubeconfig: "{{ slipway.kubeconfig }}"
         name: certificates

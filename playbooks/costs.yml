@@ -2,6 +2,7 @@
 # ansible-playbook playbooks/costs.yml -i prod [-e days=7]
 # Shows what each service requests, uses and costs, with advice as lines to paste. It changes nothing.
 # The callback slipway.platform.report writes the same as a page: .slipway/<environment>/reports/costs.html.
+# tasks/checks/estimate.yml sets __slipway_estimate.
 - name: Show the costs
   hosts: all
   gather_facts: false

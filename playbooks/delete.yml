@@ -1,6 +1,7 @@
 ---
 # ansible-playbook playbooks/delete.yml -i local -e database=orders-db [-e volume=orders-files] [-e copy=old261201100000] [-e confirm=prod]
 # Deletes a database or a volume that no service uses, or the old data that a restore has kept, for good. site.yml and status.yml name those.
+# tasks/deploy/unused_data.yml sets __slipway_unused.
 - name: Delete unused data
   hosts: all
   gather_facts: false

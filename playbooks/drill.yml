@@ -3,6 +3,7 @@
 # Restores all backups into a closed namespace, compares them with their source, starts the released services on them, and records the outcome.
 # With a version, it then tries the candidates of that waiting promotion on the copies, for the gate tried.
 # It takes no Lease, so that it keeps no release or rollback waiting.
+# tasks/state/read_results.yml sets __slipway_returned.
 - name: Prove the backups
   hosts: all
   gather_facts: false

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/failover.yml -i prod -e key=FILE [-e to=2026-12-01T10:00:00Z] [-e history=NAME] [-e confirm=prod] [--check]
 # Rebuilds the environment in slipway_backups.standby.region, without a call to aws_region (docs/operate/restore.md). After an interruption, repeat the command.
-- name: Turn to the standby region
+- name: Switch to the standby region
   hosts: all
   gather_facts: false
   vars_files: [vars.yml]

@@ -2,6 +2,7 @@
 # ansible-playbook playbooks/guests.yml -i local
 # Prepares the embedded cluster for local-stage and local-prod: their inventories, their keys, and their domains at the gateway.
 # `./slipway local add-prod` runs it, and then provisions both (docs/start/production.md).
+# These two are "guests": environments that run in the cluster of another one, their "host".
 - name: Prepare the cluster for local-stage and local-prod
   hosts: all
   gather_facts: false
@@ -31,7 +32,7 @@
       ansible.builtin.set_fact:
         guests_result: "{{ __guests.guests }}"
 
-    - name: Ensure the gateway passes their domains on
+    - name: Ensure that the gateway forwards their domains
       ansible.builtin.include_tasks: tasks/ingress.yml
 
     - name: Save the results of the roles

@@ -7,7 +7,7 @@
 #   -e resume=true                for schedules: go on with the waiting plan, and begin no other
 #   -e rollback=true              return to a version that was recorded here before: -e version=v1.3.0 -e rollback=true
 # Exit status: 0 if the promotion is done (with --check: allowed), 75 if a gate says "not yet", 2 if a gate says no or a task failed.
-# The decisions are in _environment/model/promotion.py.
+# _environment/model/promotion.py decides the steps (__course). tasks/promote/plan.yml sets __plan.
 - name: Promote images into the next environment
   hosts: all
   gather_facts: false
@@ -35,7 +35,7 @@
       ansible.builtin.import_tasks: tasks/promote/plan.yml
       vars: {__slipway_doing: planning}
 
-    - name: Check the verdict on a version that is in place
+    - name: Check the verdict on a version that is already released
       ansible.builtin.include_tasks: tasks/promote/verdict.yml
       when: __plan.stands or (__plan.recorded and ansible_check_mode)
 

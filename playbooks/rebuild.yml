@@ -2,6 +2,7 @@
 # ansible-playbook playbooks/restore.yml -i prod [-e key=FILE] [-e to=2026-12-01T10:00:00Z] [-e history=NAME] [-e confirm=prod] [--check]
 # The part of restore.yml for the whole environment (docs/operate/restore.md): site.yml, with the saved secrets, data and release in place of new ones.
 # It needs only the git repository, the store and a key. After an interruption, repeat the command.
+# tasks/rebuild/plan.yml sets __rebuild. __failover is defined only if failover.yml has imported this playbook.
 - name: Rebuild the environment
   hosts: all
   gather_facts: false
@@ -19,7 +20,7 @@
     __if_asleep: wakes
     __reads_nodes: true
     __restores: true
-    rollout: full # no old version runs, with which steps could compare it
+    rollout: full # no old version runs, so a canary has nothing to compare with
     slipway_results:
       [registry_result, image_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result,
        release_result, backup_result]
@@ -120,7 +121,7 @@
         step: images
       register: __rebuild_saved
 
-    - name: Keep the services as they were released
+    - name: Take the services from the saved release
       ansible.builtin.import_tasks: tasks/rebuild/released.yml
 
     - name: Release the services

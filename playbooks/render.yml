@@ -2,6 +2,8 @@
 # ansible-playbook playbooks/render.yml -i stage -e path=../cluster-config [-e controller=flux] [-e controller=argocd -e repository=URL]
 # Writes the manifests of the release that runs into the folder, for GitOps with Flux or Argo CD (docs/deliver/gitops.md).
 # It changes nothing else.
+# In tasks/, checks/score.yml sets __slipway_score, state/deployed.yml sets __slipway_deployed and slipway.kept, and
+# state/recorded_images.yml sets __recorded.
 - name: Write the manifests for GitOps
   hosts: all
   gather_facts: false
@@ -16,7 +18,7 @@
     slipway_reads: true
     slipway_offline: true
     slipway_needs: [cluster_result, registry_result, postgres_result, secrets_result, ingress_result]
-    # The options of the command line go before those of the inventory.
+    # The options of the command line override those of the inventory.
     __tree: "{{ slipway_tree | default({}) | combine(__tree_typed | dict2items | selectattr('value') | items2dict) }}"
     __tree_typed:
       path: "{{ path | default('') }}"

@@ -11,7 +11,7 @@
     __if_asleep: goes on # it wakes around its release, so that the version which it removes never starts
     __save_required: false
     slipway_needs: [cluster_result]
-    # The modules refuse "", but would take a null for an option that is not set.
+    # The modules refuse "", but would treat a null as an option that is not set.
     __slipway_revision: "{{ '' if revision | default('') is none else revision | default('previous') }}"
   module_defaults:
     slipway.platform.deployed_admit:
@@ -34,7 +34,7 @@
     - name: Check everything, take the Lease, and read the services
       ansible.builtin.import_tasks: tasks/preflight/rollback.yml
 
-    - name: Check that runs release the services
+    - name: Check that the environment does not use GitOps
       ansible.builtin.assert:
         that: slipway.tree | length == 0
         fail_msg: >-
@@ -69,7 +69,7 @@
 
     - name: Roll back
       block:
-        - name: Wake the databases, but not the version that goes
+        - name: Wake the databases, but not the version that is being replaced
           ansible.builtin.include_tasks: tasks/sleep/waking.yml
           vars:
             __sleep_databases_only: true

@@ -2,6 +2,7 @@
 # ansible-playbook playbooks/rollout.yml -i prod [-e rollout=pause|resume|abort|full] [-e service=shop] [-e release_patience=900]
 # Resumes a rollout that has begun: canary or blue/green (docs/deliver/rollouts.md). Changes nothing if there is none.
 # Exit status: 0 if all users get the new version, or if there is no rollout; 75 if it continues later; 2 if the new version was rolled back.
+# The role release sets __release, and tasks/state/read_results.yml sets __slipway_returned.
 - name: Resume the rollout
   hosts: all
   gather_facts: false

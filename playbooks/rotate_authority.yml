@@ -3,6 +3,7 @@
 # Replaces the environment's certificate authority without a failed request: trusts both (begin), signs with the new one (switch), removes the old one (end).
 # If clients outside have a copy of ca.crt, run the step begin alone, update their copies, then run the other two.
 # To complete an interrupted rotation, run the same command again.
+# tasks/operations/rotate_ca.yml sets __slipway_authority.
 - name: Rotate the certificate authority
   hosts: all
   gather_facts: false

@@ -2,6 +2,7 @@
 # ansible-playbook playbooks/scan.yml -i prod [-e services_only=true] [-e image=REFERENCE,...] [-e strict=true] [-e signer=ada -e key=~/keys/ada.key]
 # Scans the images that run, or the given ones, for known vulnerabilities, and signs each result at its digest. It changes nothing in the cluster.
 # Exit status: 0 whatever it finds. With strict=true, 2 if the image of a service has a known exploited flaw, or its result is UNKNOWN.
+# tasks/checks/score_of_checkout.yml sets __slipway_score.
 - name: Scan the images of the environment
   hosts: all
   gather_facts: false

@@ -5,6 +5,8 @@
 #   -e list=true                         only list the own secrets, and which have a value
 # Sets or replaces the value of an own secret, also before the first run, and restarts the pods that use it. It releases nothing else.
 # `./slipway local secret` runs this playbook, and also takes values from a prompt or from standard input.
+# An "own" secret is one whose value the team supplies.
+# tasks/checks/score.yml sets __slipway_score, and tasks/state/read_results.yml sets __slipway_returned.
 - name: Manage the values of own secrets
   hosts: all
   gather_facts: false
@@ -109,7 +111,7 @@
       ansible.builtin.include_tasks: tasks/secrets.yml
       when: __delivers
 
-    - name: Bring the value to the pods
+    - name: Deliver the value to the pods
       when: __delivers
       block:
         - name: Save the result of the role

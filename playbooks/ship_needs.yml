@@ -12,7 +12,7 @@
     - name: Check the inventory, and read the results of the roles
       ansible.builtin.import_tasks: tasks/preflight/quick.yml
 
-    - name: Take the neighbours of a single service as they run
+    - name: Read the running versions of the other services, if only one is shipped
       ansible.builtin.import_tasks: tasks/state/deployed.yml
       when: deploy_service is defined
 
@@ -27,7 +27,7 @@
         cli_prefix: "{{ slipway.cli_prefix }}"
       register: __slipway_values
 
-    - name: Hand the needs over
+    - name: Return the needs to ./slipway
       ansible.builtin.set_stats:
         data:
           slipway_needs: "{{ lookup('slipway.platform.promotion', 'ship_needs') }}"

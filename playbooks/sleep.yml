@@ -30,7 +30,7 @@
         label: "{{ item.that }}"
 
     # First without the Lease, since most runs of a schedule have nothing to do.
-    - name: Look at the hours
+    - name: Check the sleep schedule
       slipway.platform.environment_sleep: &hours
         home: "{{ slipway.home }}"
         setting: "{{ slipway.sleep.options.setting }}"
@@ -45,7 +45,7 @@
       ansible.builtin.import_tasks: tasks/state/lease.yml
       when: not ansible_check_mode
 
-    - name: Look at the hours again, since another run may have come first
+    - name: Check the schedule again, since another run may have come first
       slipway.platform.environment_sleep: *hours
       register: __sleep_hours
       when: __scheduled

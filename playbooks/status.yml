@@ -4,6 +4,7 @@
 # of backups and drills; and, with parts=true, the resources of each role.
 # With strict=true, the exit status is 2 unless all services are healthy and run the intended version, and no backup or drill is bad or unknown.
 # The callback slipway.platform.report writes the same as a page: .slipway/<environment>/reports/status.html.
+# tasks/state/read_results.yml sets __slipway_returned.
 - name: Show the running versions
   hosts: all
   gather_facts: false

@@ -4,6 +4,7 @@
 # Removes the environment. On AWS, it first asks for the environment's name (or takes it from confirm) and keeps backups of the data (docs/environments/aws.md).
 # Locally, it keeps the registry's data and the CA, so that the next `make local` is quick and browsers still trust it. slipway_purge=true removes them, too.
 # local takes local-stage and local-prod with it. Each of these can also go alone.
+# They are its "guests", since they run in its cluster. vars/teardown.yml sets the variables __teardown_*.
 - name: Remove the environment
   hosts: all
   gather_facts: false
@@ -17,7 +18,7 @@
       ansible.builtin.import_tasks: tasks/preflight/teardown.yml
 
   tasks:
-    - name: Remove the guests of the embedded cluster, or ask before this guest goes
+    - name: Remove the guests of the embedded cluster, or ask before removing this guest
       ansible.builtin.include_tasks: tasks/teardown/guests.yml
       when: cluster_provider == 'kind'
 

@@ -4,6 +4,7 @@
 # service, unless rollout is false. Then it shows the age of the last backups and drill.
 # With slipway_tree, it first waits until the cluster runs what is committed, for at most `deadline` seconds.
 # Exit status: 2 if a check fails, or with strict=true if the result of an attempted check is UNKNOWN; otherwise 0.
+# tasks/operations/evidence.yml sets __evidence.
 - name: Verify the services of the environment
   hosts: all
   gather_facts: false

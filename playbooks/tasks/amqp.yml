@@ -1,4 +1,5 @@
 ---
+# Calls the role amqp. checks/score.yml sets __slipway_score.
 - name: Ensure the RabbitMQ servers
   ansible.builtin.import_role:
     name: slipway.platform.amqp

@@ -1,4 +1,5 @@
 ---
+# Calls the role charts. The caller may set __slipway_charts_only to install only some charts, ahead of the others.
 - name: Ensure the charts
   ansible.builtin.include_role:
     name: slipway.platform.charts

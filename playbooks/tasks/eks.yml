@@ -1,5 +1,7 @@
 ---
-# As a fact, since the inventory may set the role's own input instead, which would otherwise ask for itself.
+# Calls the role eks. checks/estimate.yml sets __slipway_estimate.
+
+# A fact, since the inventory may set eks_oidc itself. As an input of the role, this expression would refer to itself.
 - name: Set the company's login as a fact
   ansible.builtin.set_fact:
     __slipway_oidc: "{{ slipway.login or eks_oidc | default({}) }}"

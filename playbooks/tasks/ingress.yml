@@ -1,10 +1,12 @@
 ---
+# Calls the role ingress. provision/mesh_needed.yml sets __slipway_mesh_needed, and rebuild.yml sets __slipway_records.
+# slipway.guests describes the other environments in this cluster, whose domains the gateway forwards to them.
 - name: Find out whether the role's pods must stay in the mesh
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/mesh_needed.yml"
   when: ingress_result.mesh | default(false, true) and not slipway.mesh.joins
   tags: ingress
 
-# As a fact, since the role's own inputs would otherwise ask for themselves.
+# Facts, since these expressions would refer to themselves as inputs of the role.
 - name: Note what the inventory says about a cluster that tells nothing itself
   ansible.builtin.set_fact:
     __slipway_alb:

@@ -1,4 +1,5 @@
 ---
+# Calls the role kind. The caller may set __slipway_entry_point to run another of the role's task files.
 - name: Start building the platform's images for a new cluster
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/prefetch.yml"
   when: kind_result is not defined and not ansible_check_mode

@@ -1,4 +1,5 @@
 ---
+# Calls the role mysql. checks/score.yml sets __slipway_score.
 - name: Ensure the MariaDB servers
   ansible.builtin.import_role:
     name: slipway.platform.mysql

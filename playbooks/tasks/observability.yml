@@ -1,4 +1,6 @@
 ---
+# Calls the role observability. provision/observability_facts.yml sets the variables __slipway_observability_*,
+# provision/mesh_needed.yml sets __slipway_mesh_needed, and checks/score.yml sets __slipway_score.
 - name: Find out whether the role's pods must stay in the mesh
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/mesh_needed.yml"
   when: observability_result.mesh | default(false, true) and not slipway.mesh.joins

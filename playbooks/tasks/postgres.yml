@@ -1,4 +1,5 @@
 ---
+# Calls the role postgres. checks/score.yml sets __slipway_score, and rebuild.yml sets __slipway_postgres_restore.
 - name: Choose the RDS instance
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/rds_name.yml"
   when: postgres_provider == 'rds'

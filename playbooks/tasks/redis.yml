@@ -1,4 +1,5 @@
 ---
+# Calls the role redis. checks/score.yml sets __slipway_score.
 - name: Ensure the Redis instances
   ansible.builtin.import_role:
     name: slipway.platform.redis

@@ -1,5 +1,7 @@
 ---
-# The caller sets release_services and release_images. Check mode only shows the changes.
+# Calls the role release, which sets __release and __release_leaving. The caller sets release_services and
+# release_images; the play may set __applies_score, and render.yml sets __tree. Check mode only shows the changes.
+# promote/plan.yml sets __plan, and vars.yml sets __signer, __slipway_scope and __slipway_user.
 - name: Release the services
   tags: release
   block:

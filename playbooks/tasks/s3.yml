@@ -1,4 +1,5 @@
 ---
+# Calls the role s3. checks/score.yml sets __slipway_score.
 - name: Ensure the object storages
   ansible.builtin.import_role:
     name: slipway.platform.s3

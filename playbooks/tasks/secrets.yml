@@ -1,4 +1,6 @@
 ---
+# Calls the role secrets. checks/score.yml sets __slipway_score.
+# secret.yml sets __slipway_deliverable: the secrets that have a value.
 - name: Ensure the secrets
   ansible.builtin.import_role:
     name: slipway.platform.secrets

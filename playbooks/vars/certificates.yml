@@ -1,4 +1,6 @@
 ---
+# For certificates.yml. It and tasks/operations/renew.yml set __certificates_found, the result of the last check.
+
 # -e renew=all also renews certificates that are not due.
 __certificates_renew: "{{ 'all' if renew | string == 'all' else 'due' }}"
 __certificates_dir: "{{ slipway_state_dir }}/certificates"
@@ -8,7 +10,7 @@ __certificates_bad: "{{ __certificates_found.certificates | selectattr('verdict'
 __certificates_failing: >-
   {{ ['expired', 'critical']
   + (['unknown', 'warning'] if strict | default(false) | bool else __certificates_unsaid) }}
-# Only this callback can end a run with the status 3. Without it, the run would end with 0.
+# Only the callback exit_status can end a run with status 3. Without it, "unknown" must fail, or the status would be 0.
 __certificates_unsaid: >-
   {{ [] if 'slipway.platform.exit_status' in lookup('ansible.builtin.config', 'CALLBACKS_ENABLED')
   else ['unknown'] }}

@@ -82,7 +82,7 @@ NOT_WANTED = {
     "there is no earlier revision": ["Remove what no revision needs any more", "Ensure the image with restic"],
     "the first look has found that no data is absent": ["Look for absent data"],
     "the release has not failed, and the first stage has no cluster": [
-        "Ensure that the cluster admits only the helpers and the kept releases",
+        "Ensure that the cluster admits only helper images and those of stored revisions",
     ],
     "the same task follows the release": ["Save the secrets, records and images to the backups"],
     "the instance has its default name": [

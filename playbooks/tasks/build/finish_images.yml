@@ -1,4 +1,7 @@
 ---
+# Ends the build stage of site.yml. slipway.kept.all means that all services are promoted ones, so none was built.
+# vars/site.yml sets __site_stages, vars.yml sets __slipway_scope, state/deployed.yml sets __slipway_deployed, and
+# state/read_results.yml sets __slipway_returned.
 - name: Show the promoted services, which are not built
   ansible.builtin.debug:
     msg: "{{ __slipway_deployed.notes }}"

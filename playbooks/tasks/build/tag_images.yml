@@ -1,5 +1,5 @@
 ---
-- name: Remove the oldest tags of commits from images that near ECR's limit
+- name: Remove the oldest commit tags from images that are close to ECR's limit
   slipway.platform.ecr_tags:
     images: "{{ image_result.images.values() | map(attribute='reference') }}"
     project_dir: "{{ slipway_project_dir }}"

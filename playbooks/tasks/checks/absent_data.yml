@@ -1,6 +1,7 @@
 ---
-# Stops the run, or says that it starts empty, if the store or a final snapshot has data that the environment lacks.
+# Stops the run, or says that it starts empty, if the backups or a final snapshot have data that the environment lacks.
 # A run that does not reach all data sets __all_data to false.
+# provision/cluster_ready.yml sets __start_begins when it repeats this check, right before the roles with data.
 - name: Check that no saved data is absent
   slipway.platform.backup_start:
     site: "{{ lookup('slipway.platform.site') }}"

@@ -1,4 +1,6 @@
 ---
+# Checks that the services' autoscalers can work. checks/score.yml sets __slipway_score.
+
 # Check mode has installed no metrics-server, so its answer would be wrong. A cluster that pulls its state gets its autoscalers after the run,
 # and only the embedded one is sure to be within reach.
 - name: Check that autoscalers get metrics

@@ -1,4 +1,6 @@
 ---
+# Sets __slipway_estimate, and prints it unless the caller sets __slipway_estimate_shown to false.
+# checks/score.yml sets __slipway_score.
 - name: Estimate the monthly cost on AWS
   slipway.platform.aws_estimate:
     environment: "{{ slipway_environment }}"

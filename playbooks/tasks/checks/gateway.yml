@@ -1,4 +1,6 @@
 ---
+# For a gateway that the team runs itself. state/lease.yml sets __slipway_lease; the play may set __applies_score.
+
 # If the cluster does not answer yet, the role ingress checks the gateway later.
 - name: Check the team's gateway, if the cluster answers
   when: slipway.kubeconfig | length > 0 and __slipway_lease.held | default(true)

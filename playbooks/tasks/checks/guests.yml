@@ -1,4 +1,5 @@
 ---
+# For an embedded cluster with guests: further environments that run in it, such as local-stage.
 - name: Stop if a host name leads to another environment
   ansible.builtin.fail:
     msg: "{{ slipway.guests.unreachable }}"

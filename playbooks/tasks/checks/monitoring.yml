@@ -1,4 +1,5 @@
 ---
+# Checks that the services' alert rules and autoscalers can work. checks/score.yml sets __slipway_score.
 - name: Name the rules that nothing evaluates
   slipway.platform.service_rules_info:
     services: "{{ __slipway_score.services }}"

@@ -1,4 +1,5 @@
 ---
+# For images that services name instead of building them. preflight/promote.yml sets __promoted.
 - name: Check that the nodes can run the images that services name
   slipway.platform.image_fit_info:
   module_defaults:

@@ -1,6 +1,7 @@
 ---
-# Names all problems of inventory, machine and account in one round.
-# The caller describes its work in slipway_needs and __first_check, with the options of the lookup first_check.
+# Reports all problems of inventory, machine and account at once. The caller describes its work in slipway_needs and
+# __first_check (the options of the lookup first_check), and may set __further_problems and __restores.
+# vars.yml sets __slipway_reports, and state/read_results.yml sets __slipway_returned.
 - name: Check inventory and machine, and lock the environment
   slipway.platform.preflight:
     environment: "{{ slipway.name or inventory_dir | basename }}"

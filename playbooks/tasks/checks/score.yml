@@ -1,4 +1,6 @@
 ---
+# Sets __slipway_score: the services, and the resources that they ask for. The play may set __applies_score.
+# vars.yml sets __refuses_questions, and checks/gateway.yml sets __slipway_gateway.
 - name: Check the score.yaml of every service
   slipway.platform.score_info:
     services: "{{ slipway.services }}"

@@ -1,5 +1,6 @@
 ---
-# For playbooks that release nothing. score.yml also knows the promoted services, the domain and the gateway.
+# Sets __slipway_score from the checkout alone, for playbooks that release nothing.
+# checks/score.yml also takes the promoted services, the domain and the gateway into account.
 - name: Read the score.yaml of every service
   slipway.platform.score_info:
     services: "{{ slipway_services }}"

@@ -1,5 +1,6 @@
 ---
 # The caller sets __with_listed if the run also creates the secrets that the inventory lists.
+# checks/score.yml sets __slipway_score.
 - name: Check that every secret has a value
   vars:
     __secrets: "{{ __slipway_score.resources.secret + (slipway_secrets if __with_listed else []) }}"

@@ -1,6 +1,8 @@
 ---
+# Updates the list of images that the cluster admits. state/lease.yml sets __slipway_lease, vars.yml __slipway_scope.
+
 # Without the Lease, this could remove the images that another run has just listed for its release.
-- name: Ensure that the cluster admits only the helpers and the kept releases
+- name: Ensure that the cluster admits only helper images and those of stored revisions
   slipway.platform.deployed_admit:
     store: "{{ slipway.store }}"
     scope: "{{ __slipway_scope }}"

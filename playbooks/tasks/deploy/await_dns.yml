@@ -1,4 +1,6 @@
 ---
+# Fails if the DNS records don't appear, unless the caller sets __dns_required to false.
+
 # external-dns publishes a name only after the release has created its route.
 - name: Wait for the DNS records of the services
   slipway.platform.external_dns_records:

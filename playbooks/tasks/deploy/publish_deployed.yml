@@ -1,5 +1,6 @@
 ---
-# Import this after every change of what runs, also after one that failed. It only warns, and the next run completes it.
+# Records in the registry which images run here. Import this after every change of what runs, also after a failed one.
+# It only warns, and the next run completes it. vars.yml sets __promotion, __signer and __slipway_scope.
 - name: Ensure that soaks and moving tags follow what runs
   slipway.platform.deployed_publish:
     store: "{{ slipway.store }}"

@@ -1,5 +1,6 @@
 ---
-# Runs those roles again that have kept something for an earlier revision. The release is complete, also if a role fails now.
+# Runs again the roles in slipway.keeping: those that still hold a resource which only an earlier revision needed.
+# The release is complete, even if a role fails now.
 - name: Save the release
   ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_results.yml"
 

@@ -6,7 +6,7 @@
   vars:
     __slipway_check_mode_message: true
     __resume: "to resume after {{ __waits.next_time }}, {{ __command }}"
-    # Only a promotion records itself.
+    # rollout.yml would not record a promotion, so that must be repeated itself.
     __command: >-
       {{ 'repeat this command' if slipway_stage == 'promote'
          else 'run: ' ~ lookup('slipway.platform.playbook_command', 'rollout') }}

@@ -1,6 +1,7 @@
 ---
-# For the end of a release. A role keeps what the running or the previous revision needs, and a new revision may have ended that need.
-# Only a run that has provisioned may run the roles again; after another one, the next run of site.yml removes the rest.
+# For the end of a release: removes resources that neither the running nor the previous revision needs. That means
+# running roles again, which only a run that has provisioned may do; otherwise the next run of site.yml does it.
+# The role release sets __release, and preflight/stage.yml sets __slipway_stages.
 - name: Remove what no revision needs any more
   ansible.builtin.include_tasks:
     file: "{{ __tasks }}/deploy/remove_unneeded.yml"

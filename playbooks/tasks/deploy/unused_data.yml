@@ -1,5 +1,6 @@
 ---
-# The caller may set __unused_delete, and __unused_dry to only check that.
+# Lists unused data in __slipway_unused. The caller may name data to delete in __unused_delete, and set __unused_dry
+# to only check that it could be deleted.
 - name: Look for databases and volumes that no service uses
   slipway.platform.unused_data:
     kubeconfig: "{{ slipway.kubeconfig }}"

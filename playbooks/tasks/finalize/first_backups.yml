@@ -1,4 +1,5 @@
 ---
+# Fails the run if a first backup has failed. The role backup sets __backup_jobs.
 # This comes last, because the release stays, and its results must be saved.
 - name: End the run, since a volume has no backup
   ansible.builtin.fail:

@@ -1,4 +1,5 @@
 ---
+# Ends the provision stage of site.yml. vars/site.yml sets __provisions_in_cluster and the variables __site_*.
 - name: End the provisioning
   tags: always
   block:

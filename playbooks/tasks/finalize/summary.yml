@@ -1,4 +1,6 @@
 ---
+# Ends site.yml. vars/site.yml sets __answers, preflight/stage.yml sets __slipway_stages, and checks/absent_data.yml
+# sets __slipway_start.
 - name: Wait for the DNS records
   ansible.builtin.import_tasks: "{{ __tasks }}/deploy/await_dns.yml"
   tags: release

@@ -1,5 +1,7 @@
 ---
-# Sets __slipway_audited, which tells the audit where the records of the environment are. Before that, it runs the checks of verify.yml that were asked for.
+# Runs the probes that audit.yml names in __slipway_probes. Then sets __slipway_audited, which tells the audit where the
+# environment's records are. vars.yml sets __promotion, state/read_results.yml sets __slipway_returned, and the first
+# two tasks set __slipway_score and __ledger.
 - name: Read the services
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/score.yml"
 
@@ -51,7 +53,7 @@
   vars:
     __scrapers: "{{ slipway.scrapers | dict2items | rejectattr('key', 'in', query('ansible.builtin.varnames', '_scrape_namespaces')) }}"
 
-- name: Set the places of the records as a fact
+- name: Set the locations of the records as a fact
   ansible.builtin.set_fact:
     __slipway_audited:
       site: "{{ lookup('slipway.platform.site') }}"

@@ -1,6 +1,7 @@
 ---
-# Import this after the checks and before the first change of data. The caller sets __confirmation_action, a phrase such as "load a dump into hello.db".
-# With __confirmation_always, an environment without a policy asks too.
+# Import this after the checks and before the first change of data. The caller sets __confirmation_action, a phrase such
+# as "load a dump into hello.db". With __confirmation_always, an environment without a policy asks too. With
+# __confirmation_records set to false, the change is not recorded. vars.yml sets __promotion.
 - name: Ask first, if the environment has a policy
   module_defaults:
     slipway.platform.consent:

@@ -1,5 +1,5 @@
 ---
-# Runs those of the checks __asked that apply, for each of __services. Sets __evidence.
+# The caller sets __asked (names of checks) and __services. Runs the checks that apply to each, and sets __evidence.
 - name: Verify the services
   slipway.platform.evidence:
   module_defaults:

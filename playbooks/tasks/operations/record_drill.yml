@@ -8,7 +8,7 @@
     path: "{{ slipway_state_dir }}/evidence/drill.json"
   register: __drill_record
 
-- name: Ensure alerts know the drill
+- name: Ensure the drill's metrics for alerts
   slipway.platform.k8s_apply:
     kubeconfig: "{{ slipway.kubeconfig }}"
     name: drills
@@ -21,7 +21,7 @@
   when: (observability_result | default({})).namespace is defined and not ansible_check_mode
 
 # CloudWatch knows the name and the age of each ConfigMap, but not its content.
-- name: Ensure alarms know the drill
+- name: Ensure the drill's marker for CloudWatch alarms
   slipway.platform.k8s_apply:
     kubeconfig: "{{ slipway.kubeconfig }}"
     name: slipway-drills
@@ -35,7 +35,7 @@
   when: (observability_result | default({})).cloudwatch is defined and not ansible_check_mode
 
 # A failed drill has its own message, and needs no signature to count.
-- name: Check that the pass is signed
+- name: Check that the passed drill is signed
   ansible.builtin.assert:
     that: __drill_record.signer | length > 0
     fail_msg: the drill passed, but promotion_signer could not sign it, so the gate restored does not count it; see the warning above

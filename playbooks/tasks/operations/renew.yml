@@ -1,5 +1,6 @@
 ---
-# The roles of the local services install the renewed certificates. The last tasks check from outside that they are served.
+# Renews certificates, lets the roles install them, and checks from outside that they are served.
+# vars/certificates.yml sets __certificates_renew and __certificates_renewal. state/lease.yml sets __slipway_lease.
 - name: Wake the environment first
   ansible.builtin.include_tasks: "{{ __tasks }}/sleep/waking.yml"
   when: __slipway_lease.asleep | default('') | length > 0

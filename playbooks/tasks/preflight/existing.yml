@@ -1,5 +1,6 @@
 ---
-# The checks of a playbook that works on an existing environment. It names the results that it needs in slipway_needs.
+# The checks for a playbook that works on an existing environment. The play names the results that it needs in
+# slipway_needs. vars.yml sets __takes_lease.
 - name: Read the results of earlier runs
   ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
   when: slipway_state_dir is defined
@@ -20,7 +21,7 @@
   ansible.builtin.include_tasks: "{{ __tasks }}/state/lease.yml"
   when: __takes_lease
 
-- name: Find the promoted services that this run keeps
+- name: Find the promoted services that stay at their version
   ansible.builtin.import_tasks: "{{ __tasks }}/state/find_promoted.yml"
 
 - name: Read the services

@@ -1,5 +1,6 @@
 ---
 # For playbooks that change an existing environment. With slipway_reads, it takes no Lease.
+# state/lease.yml sets __slipway_lease.
 - name: Choose the host that acts
   ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 

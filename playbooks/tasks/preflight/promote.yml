@@ -1,5 +1,6 @@
 ---
 # The checks of promote.yml before it plans. Any machine can make a plan; promote/provision.yml checks for more.
+# vars/promote.yml sets __provisions and __rolls_back, and vars.yml sets __takes_lease.
 - name: Choose the host that acts
   ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
@@ -30,7 +31,7 @@
   ansible.builtin.include_tasks: "{{ __tasks }}/state/lease.yml"
   when: __takes_lease
 
-- name: Find the promoted services that this run keeps
+- name: Find the promoted services that stay at their version
   ansible.builtin.import_tasks: "{{ __tasks }}/state/find_promoted.yml"
 
 - name: Look for absent data

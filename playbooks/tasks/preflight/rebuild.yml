@@ -1,5 +1,6 @@
 ---
 # The checks of rebuild.yml. It is urgent, and the region of the inventory may be down, so it asks AWS for little.
+# failover.yml sets __failover, and vars.yml sets __takes_lease.
 - name: Read the results of earlier runs
   ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
   when: slipway_state_dir is defined

@@ -1,5 +1,6 @@
 ---
 # For playbooks that read an environment and write a report about it.
+# vars.yml sets __slipway_reports, and state/read_results.yml sets __slipway_returned.
 - name: Check the inventory, and read the results of the roles
   ansible.builtin.import_tasks: "{{ __tasks }}/preflight/quick.yml"
 

@@ -1,5 +1,6 @@
 ---
-# A rollback must never wait for the backup storage, the gateway or the registries of others.
+# The checks of rollback.yml. A rollback must never wait for the backup storage, the gateway or the registries of
+# others, so none of them is checked. vars.yml sets __takes_lease.
 - name: Choose the host that acts
   ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
@@ -17,7 +18,7 @@
   ansible.builtin.include_tasks: "{{ __tasks }}/state/lease.yml"
   when: __takes_lease
 
-- name: Find the promoted services that this run keeps
+- name: Find the promoted services that stay at their version
   ansible.builtin.import_tasks: "{{ __tasks }}/state/find_promoted.yml"
 
 - name: Read the services

@@ -1,5 +1,6 @@
 ---
-# The checks of site.yml before its first change. The roles in __site_roles are to run.
+# The checks of site.yml before its first change. vars/site.yml sets the variables __site_*, such as __site_roles: the
+# roles that will run. vars.yml sets __refuses_questions and __takes_lease.
 - name: Read the results of earlier runs
   ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
   when: slipway_state_dir is defined and not slipway.state_is_forbidden
@@ -31,7 +32,7 @@
   when: __takes_lease
 
 # A run that only builds or provisions prepares a later promotion, so it works from the checkout.
-- name: Find the promoted services that this run keeps
+- name: Find the promoted services that stay at their version
   ansible.builtin.import_tasks: "{{ __tasks }}/state/find_promoted.yml"
   vars:
     __keeps_promoted: >-

@@ -1,5 +1,5 @@
 ---
-# The beginning of a stage of site.yml.
+# Begins a stage of site.yml. vars/site.yml sets __site_stages and __lease_required, state/lease.yml __slipway_lease.
 - name: Begin the stage
   tags: always
   block:

@@ -1,5 +1,6 @@
 ---
-# A check by a user who may not read the state. Further tasks would plan a new environment beside one that may exist.
+# Ends a run in check mode whose user may not read the state. Further tasks would plan a new environment, although one
+# may exist.
 - name: Read the services
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/score.yml"
 

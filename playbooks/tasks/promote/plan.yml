@@ -1,5 +1,5 @@
 ---
-# Changes nothing but the plan's file. Sets __plan.
+# Sets __plan, and changes nothing but the plan's file. promote.yml sets __course: the steps that this promotion takes.
 - name: Check the promotion against the environment
   ansible.builtin.assert:
     that: __mistakes | length == 0

@@ -1,5 +1,6 @@
 ---
-# Changes nothing. Sets __release, and for a promotion that provisions __goal.
+# Changes nothing. Sets __release (through the role release), and __goal if the promotion provisions.
+# promote.yml sets __course (the steps that this promotion takes) and __coming (what it releases).
 - name: Read the running release
   slipway.platform.release_info:
     kubeconfig: "{{ slipway.kubeconfig }}"

@@ -1,4 +1,6 @@
 ---
+# Writes the promotion to the ledger, and cleans up. promote.yml sets __course, promote/release.yml sets __described,
+# and vars.yml sets __promotion and __signer.
 - name: Record the promotion
   slipway.platform.promotion_record:
     plan: "{{ __promotion.plan_file }}"

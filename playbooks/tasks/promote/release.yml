@@ -1,5 +1,6 @@
 ---
 # Runs after every gate has allowed the promotion. The gates of the next environment read the statements attached here.
+# promote.yml sets __course, promote/plan.yml sets __plan, and vars.yml sets __promotion, __signer and __slipway_scope.
 - name: Copy the images
   slipway.platform.image_promote:
     images: "{{ __plan.images }}"

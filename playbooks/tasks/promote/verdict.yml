@@ -1,5 +1,6 @@
 ---
-# The signed verdicts decide, so a repeated promotion fails as the first one did.
+# Fails if the verification has failed. The signed verdicts decide, so a repeated promotion fails as the first one did.
+# promote/plan.yml sets __plan, promote/release.yml sets __evidence, and vars.yml sets __promotion.
 - name: Check that the last verification has not failed
   slipway.platform.promotion_verdict:
     environment: "{{ slipway_environment }}"

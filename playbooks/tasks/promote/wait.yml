@@ -1,5 +1,7 @@
 ---
-- name: Keep the plan in the environment while it can pass
+# Ends the run if a gate denies or defers the promotion, and stores a plan that may pass later.
+# promote.yml sets __course, promote/plan.yml sets __plan, and vars.yml sets __promotion.
+- name: Store the plan in the environment while it may still pass
   slipway.platform.promotion_waiting:
     keep: "{{ __promotion.plan_file }}"
   when: __course.keeps_plan

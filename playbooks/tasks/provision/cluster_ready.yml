@@ -1,5 +1,7 @@
 ---
-# Follows the role of the cluster, before any other role changes something in it.
+# Runs after the role that creates the cluster, before any other role changes something in it.
+# vars/site.yml sets __provisions_in_cluster, state/lease.yml sets __slipway_lease, checks/absent_data.yml sets
+# __slipway_start, and rebuild/plan.yml sets __rebuild.
 - name: Take the Lease, if the cluster did not answer before
   ansible.builtin.include_tasks:
     file: "{{ __tasks }}/state/lease.yml"

@@ -1,5 +1,5 @@
 ---
-# Callers leave the mesh after the services. Sets __slipway_mesh_needed.
+# Sets __slipway_mesh_needed. Pods that call the services, such as the gateway's, may leave the mesh only after them.
 - name: Find out whether the services refuse callers outside the mesh
   slipway.platform.release_needs_info:
     kubeconfig: "{{ slipway.kubeconfig }}"

@@ -1,5 +1,6 @@
 ---
-# Before the gateway, which creates the namespace of the pages and may read its secrets.
+# Runs before the gateway's role, which creates the namespace of the monitoring pages and may read its secrets.
+# The first task sets the variables __slipway_observability_*.
 - name: Read the settings of metrics and logs
   ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
   tags: ingress

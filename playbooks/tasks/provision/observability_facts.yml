@@ -1,6 +1,7 @@
 ---
-# The role's defaults have the names of these settings. Inside the role, they would hide what `slipway` derives for an inventory that is silent,
-# and an input can't be computed from `slipway` there: it would ask for itself.
+# Copies settings into facts before the role observability runs. Inside the role, its defaults of the same names would
+# hide what `slipway` derives when the inventory sets nothing. And an input that is computed from `slipway` there
+# would refer to itself.
 - name: Set provider, profile, namespace and StorageClass as facts
   ansible.builtin.set_fact:
     __slipway_observability_provider: "{{ slipway.observability_provider }}"

@@ -1,4 +1,6 @@
 ---
+# For a monitoring stack that the team runs itself. The first task sets the variables __slipway_observability_*, and
+# checks/score.yml sets __slipway_score.
 - name: Read the settings of metrics and logs
   ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
 

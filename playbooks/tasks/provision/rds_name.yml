@@ -1,5 +1,5 @@
 ---
-# As a fact, since the inventory may set the role's own input, which would otherwise ask for itself.
+# A fact, since slipway.rds_name reads postgres_name. As an input of the role, it would refer to itself.
 - name: Set the name of the RDS instance as a fact
   ansible.builtin.set_fact:
     postgres_name: "{{ slipway.rds_name }}"

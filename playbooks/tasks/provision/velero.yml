@@ -1,4 +1,5 @@
 ---
+# Configures Velero. rebuild.yml sets __velero_required to false, so that the services come back without it.
 - name: Ensure the location and the schedules of Velero
   ansible.builtin.include_role:
     name: slipway.platform.backup

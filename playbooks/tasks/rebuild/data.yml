@@ -1,4 +1,6 @@
 ---
+# Restores the services' data during a rebuild. rebuild/plan.yml sets __rebuild, and vars.yml sets __promotion.
+# Its plan lists the backup targets to restore in `parts`, and those that return with their whole server in `server`.
 - name: Ensure the image with restic
   ansible.builtin.include_role:
     name: slipway.platform.backup

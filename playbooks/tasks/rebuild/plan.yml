@@ -1,5 +1,5 @@
 ---
-# Sets __rebuild, and the services as they were released.
+# Plans a rebuild and asks for consent. Sets __rebuild, and takes the services from the saved release.
 - name: Show what comes back
   slipway.platform.backup_rebuild:
     step: plan
@@ -25,5 +25,5 @@
     registry_dir: "{{ registry_data_dir | default(slipway_state_dir ~ '/registry/data') if registry_provider == 'local' and not slipway.guest_of else '' }}"
   register: __rebuild_saved
 
-- name: Keep the services as they were released
+- name: Take the services from the saved release
   ansible.builtin.import_tasks: "{{ __tasks }}/rebuild/released.yml"

@@ -1,4 +1,7 @@
 ---
+# Stops the jobs, then the services, then the databases. A "night" is one period of sleep, at any time of day. It must
+# not count as soak time, so its start is signed first. vars.yml sets __slipway_sleep, and sleep/sign_sleep.yml sets
+# __sleep_signed.
 - name: Put the environment to sleep
   module_defaults:
     group/slipway.platform.aws: "{{ slipway.aws }}"
@@ -12,10 +15,10 @@
         registries: ["{{ slipway.registry_access.host }}", "{{ promotion_to | default('') }}"]
       register: __sleep
 
-    - name: Stop the time of the soak
+    - name: Pause the soak
       when: __sleep.nights | length > 0 and not ansible_check_mode
       block:
-        - name: State the begin of the night at the images
+        - name: Sign the start of the sleep, and attach it to the images
           ansible.builtin.import_tasks: "{{ __tasks }}/sleep/sign_sleep.yml"
       rescue:
         - name: Resume the scheduled jobs
@@ -23,15 +26,15 @@
             step: "{{ item }}"
           loop: [start, end]
 
-        - name: Stop, since a soak would count the night
+        - name: Stop, since the sleep would count as soak time
           ansible.builtin.fail:
-            msg: "{{ slipway_environment }} stays awake, since the night can't be signed for the soak: {{ __sleep_stated.msg | slipway.platform.printable }}"
+            msg: "{{ slipway_environment }} stays awake, since the night can't be signed for the soak: {{ __sleep_signed.msg | slipway.platform.printable }}"
 
     - name: Mute the alerts, and stop the services
       slipway.platform.environment_sleep:
         step: stop_services
 
-    # The volumes keep the data, so a store that is away is no reason to stay awake.
+    # The volumes keep the data, so unreachable backup storage is no reason to stay awake.
     - name: Save what the services wrote last
       slipway.platform.backup_save:
         site: "{{ lookup('slipway.platform.site') }}"
@@ -48,7 +51,7 @@
           - "{{ 'the backups lack the last changes until the environment wakes: ' ~ __sleep_saved.msg if __sleep_saved.msg is defined else '' }}"
           - "{{ slipway.sleep.note_on_alerts }}"
 
-    - name: Stop the instance of RDS
+    - name: Stop the RDS instance
       ansible.builtin.include_tasks: "{{ __tasks }}/sleep/rds_power.yml"
       vars:
         __rds_wanted: stopped

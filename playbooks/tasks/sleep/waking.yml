@@ -1,6 +1,7 @@
 ---
-# Needs the Lease. Only sleep.yml and wake.yml fail for a workload that does not start: any other run may be the one that repairs it.
+# Needs the Lease. Only sleep.yml and wake.yml fail if a workload does not start: any other run may be its repair.
 # With __sleep_databases_only, it stops before the services; include it again after the release.
+# A "night" is one period of sleep. vars.yml sets __slipway_sleep, and sleep/sign_sleep.yml sets __sleep_signed.
 - name: Wake the environment
   module_defaults:
     group/slipway.platform.aws: "{{ slipway.aws }}"
@@ -8,7 +9,7 @@
   vars:
     __asked: "{{ slipway_stage in ['sleep', 'wake'] }}"
   block:
-    - name: Start the instance of RDS
+    - name: Start the RDS instance
       ansible.builtin.include_tasks: "{{ __tasks }}/sleep/rds_power.yml"
       vars:
         __rds_wanted: started
@@ -19,16 +20,16 @@
         step: "{{ 'start_databases' if __sleep_databases_only is defined else 'start' }}"
       register: __sleep
 
-    - name: State the end of the night at the images
+    - name: Sign the end of the sleep, and attach it to the images
       ansible.builtin.import_tasks: "{{ __tasks }}/sleep/sign_sleep.yml"
       vars:
         __sleep_optional: true
       when: __sleep.nights | length > 0 and not ansible_check_mode
 
-    - name: End the muting of alerts
+    - name: Unmute the alerts
       slipway.platform.environment_sleep:
         step: end
-        notes: "{{ ([] if __asked else __sleep.problems) + ([__unsigned ~ __sleep_stated.msg] if __sleep_stated.msg is defined else []) }}"
+        notes: "{{ ([] if __asked else __sleep.problems) + ([__unsigned ~ __sleep_signed.msg] if __sleep_signed.msg is defined else []) }}"
       vars:
         __unsigned: "the end of the night is not signed, so a soak waits until `verify.yml` has run: "
       when: __sleep_databases_only is not defined

@@ -1,5 +1,7 @@
 ---
-# The play may set __lease_purpose, and __lease_required: whether it fails if the cluster does not answer.
+# Sets __slipway_lease. The play may set __if_asleep, __lease_purpose, and __lease_required: whether it fails if the
+# cluster does not answer. slipway.home is the place of the environment's state, which includes the Lease.
+# Once checks/score.yml has set __slipway_score, the run has used the results, and it is too late to read newer ones.
 - name: Take the Lease of the environment
   slipway.platform.lease:
     home: "{{ slipway.home }}"

@@ -1,7 +1,7 @@
 ---
-# Sets <role>_result to the result of each role's last run in this environment, on whichever machine that was.
-# The play may set __lists_plans, and __reads_nodes to learn their architectures.
-# Do not use include_vars here: it evaluates templates, and the results contain names from databases, registries and clouds.
+# Sets __slipway_returned, and <role>_result to the result of each role's last run here, on whichever machine that was.
+# The play may set __any_role and __if_asleep (see vars.yml), __lists_plans, and __reads_nodes for their architectures.
+# Do not use include_vars: it evaluates templates, and the results contain names from databases, registries and clouds.
 - name: Read the results of the roles
   slipway.platform.results_info:
     directory: "{{ slipway_state_dir }}/results"

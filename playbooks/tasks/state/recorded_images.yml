@@ -1,5 +1,5 @@
 ---
-# The caller sets __needed, the services that must have an image. Sets __recorded.
+# Sets __recorded. The caller sets __needed, the services that must have an image. vars.yml sets __promotion.
 - name: Find the current images in the records
   slipway.platform.promotion_images:
     environment: "{{ slipway_environment }}"

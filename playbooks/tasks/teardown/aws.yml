@@ -1,5 +1,6 @@
 ---
-# List, ask, remove, and search again. The list and the last search use the same query.
+# Removes an environment from AWS: list, ask, remove, and search again. The list and the last search use the same query.
+# vars/teardown.yml computes __teardown from what these tasks find.
 - name: Read the services' names and secrets
   slipway.platform.score_info:
     services: "{{ slipway_services }}"

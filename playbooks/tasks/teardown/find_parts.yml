@@ -1,4 +1,6 @@
 ---
+# Finds what a teardown on AWS would remove, and removes nothing.
+# vars/teardown.yml sets __teardown, __teardown_kubeconfig and __teardown_purge.
 - name: Write the temporary kubeconfig
   slipway.platform.eks_kubeconfig:
     cluster: "{{ eks_name }}"

@@ -1,4 +1,5 @@
 ---
+# Removes a guest, an environment such as local-stage that runs in the cluster of another one. The cluster stays.
 - name: Remove the charts
   ansible.builtin.include_role:
     name: slipway.platform.charts

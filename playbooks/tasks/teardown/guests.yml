@@ -1,4 +1,6 @@
 ---
+# A guest is an environment that runs in the embedded cluster of another one, its host. A host removes its guests first;
+# a guest that is removed alone asks first. vars/teardown.yml sets __teardown_alone and __teardown_purge.
 - name: Read the results of the roles
   ansible.builtin.import_tasks: "{{ __tasks }}/state/read_results.yml"
 
@@ -17,7 +19,7 @@
   check_mode: false
   changed_when: true
 
-- name: Check that only a guest goes with its host
+- name: Check that an environment removed with its host is still a guest
   ansible.builtin.assert:
     that: slipway.guest_of | length > 0
     fail_msg: "{{ slipway_environment }} has no slipway_guest_of any more, so it was not removed with its former host: move its inventory away for this run"

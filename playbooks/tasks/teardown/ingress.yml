@@ -1,4 +1,6 @@
 ---
+# Removes the gateway, or only the part that the caller names in __teardown_part.
+# vars/teardown.yml sets __teardown and __teardown_kubeconfig.
 - name: Remove the gateway
   ansible.builtin.include_role:
     name: slipway.platform.ingress

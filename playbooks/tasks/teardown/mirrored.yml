@@ -1,5 +1,6 @@
 ---
 # A server such as Vault is the team's, and outlives the environment. The next site.yml finds the values there.
+# So they are removed only with __teardown_purge, which vars/teardown.yml sets.
 - name: Remove the secrets from their server
   ansible.builtin.include_role:
     name: slipway.platform.secrets

@@ -1,5 +1,9 @@
 ---
-# If the cluster goes, so does everything in it.
+# Asks, and then removes an environment from AWS. teardown/aws.yml sets __slipway_score, and vars/teardown.yml sets
+# __teardown and the other variables __teardown_* that this file does not.
+# __teardown.reached: the cluster answers. __teardown.takes_cluster: the cluster is removed, too.
+
+# There is nothing to check if the whole cluster is removed.
 - name: Check that the namespaces have no Helm releases of others
   slipway.platform.chart_releases:
     kubeconfig: "{{ __teardown_kubeconfig }}"
@@ -108,14 +112,14 @@
   vars: {__slipway_deletes: true}
   when: not __teardown.reached and __teardown.aliases | length > 0
 
-# For a gateway that has stayed, external-dns kept its records until the routes went.
+# If the gateway was not removed, external-dns has kept its records until the routes were deleted.
 - name: Remove the records and permissions of external-dns
   ansible.builtin.include_tasks: "{{ __tasks }}/teardown/ingress.yml"
   vars:
     __teardown_part: dns/absent
   when: slipway.dns.used and not (__teardown.reached and ingress_provider == 'aws')
 
-- name: Take their IAM roles from the services
+- name: Remove the IAM role associations of the services
   slipway.platform.eks_pod_identity_association:
     cluster: "{{ eks_name }}"
     associations: []

@@ -1,4 +1,5 @@
 ---
+# Makes the last backup before a teardown. state/read_results.yml sets __slipway_returned.
 - name: Save the data, secrets and records
   when: __teardown_saves or postgres_provider == 'rds'
   vars:
