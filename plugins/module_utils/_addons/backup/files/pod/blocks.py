@@ -52,6 +52,17 @@ def copy_at_one_instant(
     return busy
 
 
+def copy_sparsely(source: Path, target: Path) -> None:
+    """Leave a hole for each block of zeros, since a sparse file may be larger than its volume."""
+    with source.open("rb") as reading, target.open("wb") as writing:
+        while block := reading.read(SIZE):
+            if block == bytes(len(block)):
+                writing.seek(len(block), os.SEEK_CUR)
+            else:
+                writing.write(block)
+        writing.truncate()
+
+
 def _all_of(*files: Path) -> range:
     """The last block is short or empty, and so proves where the file ends."""
     return range(max(file.lstat().st_size for file in files) // SIZE + 1)

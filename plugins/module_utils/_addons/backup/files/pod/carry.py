@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -56,7 +55,7 @@ def receive(task: Task) -> None:
     folder = task.scratch(DATA) if task.method == "mysql" else task.volume
     _run([*_TAR, "--extract", "--same-permissions", "--ignore-zeros"], folder, "not all files could be written")
     catch_up.place(folder / _RECORD, folder)
-    shutil.rmtree(folder / _RECORD)
+    catch_up.remove(folder / _RECORD)
     if task.method == "mysql":
         mysql.load(task.server, folder / mysql.FILE)
 

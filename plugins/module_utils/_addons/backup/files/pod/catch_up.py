@@ -8,9 +8,11 @@ rest. Together, they are what a power cut would leave, and a database recovers f
 
 from __future__ import annotations
 
+import filecmp
+import os
 import shutil
 import stat
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -34,7 +36,7 @@ def if_needed(
     mapped_since: int,
     clock: Clock,
 ) -> str:
-    """Add copies to a record whose listing has changed files. Return why that failed; empty if all is well.
+    """Add copies to a record whose listing has changed files, or lacks new ones. Return why that failed; empty if all is well.
 
     ``mapped_since``: as for ``listing.settled``.
     """
@@ -48,7 +50,10 @@ def if_needed(
         mapped_since=mapped_since,
     )
     moving = (each for each in listing.read(catch_up.saved) if each.hash == MOVING and not each.folder)
-    return "" if all(map(catch_up.is_left_out, moving)) else catch_up.run(clock)
+    if not all(map(catch_up.is_left_out, moving)):
+        return catch_up.run(clock, rereads=True)
+    # Files that only arrive, such as uploads, must not make each job read the whole volume.
+    return catch_up.run(clock, rereads=False) if catch_up.has_new_entries() else ""
 
 
 @dataclass
@@ -64,10 +69,18 @@ class _CatchUp:
     mapped_since: int
     _restless: set[str] = field(default_factory=set)
 
-    def run(self, clock: Clock) -> str:
-        """Make the copies, and enter them in ``saved``. Return why that failed; empty if it succeeded."""
+    def has_new_entries(self) -> bool:
+        """The save may have a new index, but not the new file that it names."""
+        pairs = listing.paired(listing.read(self.saved), listing.walk(self.root))
+        return any(now and not then and not self.is_left_out(now) for then, now in pairs)
+
+    def run(self, clock: Clock, rereads: bool) -> str:
+        """Make the copies, and enter them in ``saved``. Return why that failed; empty if it succeeded.
+
+        ``rereads``: let the next job distrust restic's snapshot if a copied file still has its state.
+        """
         self.copies.mkdir()
-        saved_at = self.copies.stat().st_ctime_ns
+        saved_at = self.copies.stat().st_ctime_ns if rereads else 0
         deadline = clock.monotonic() + SECONDS
         obstacle = ""
         while not obstacle:
@@ -82,7 +95,7 @@ class _CatchUp:
                 obstacle = f"in {SECONDS} seconds, no copy kept up with the changes"
             else:
                 clock.sleep(_PAUSE_SECONDS)
-        shutil.rmtree(self.copies)
+        remove(self.copies)
         return obstacle
 
     def _scan(self) -> dict[str, Entry]:
@@ -107,16 +120,27 @@ class _CatchUp:
         held = sum(each.size for each in listing.walk(self.copies))
         return (shutil.disk_usage(self.copies).free + held) // 2
 
-    def _copy(self, state_of_root: str, changed: Collection[str]) -> bool:
+    def _copy(self, state_of_root: str, changed: Mapping[str, Entry]) -> bool:
         with suppress(*_CHANGED_SINCE_THE_SCAN):
             files = self._prepare(changed)
             busy = blocks.copy_at_one_instant(self.root, self.copies, files, self._restless & files)
             if busy is None or listing.state_of(self.root) != state_of_root or not self._others_rested(busy):
                 return False
+            self._link([changed[path] for path in sorted(files) if path in changed])
             for entry in listing.walk(self.copies):
                 listing.copy_attributes(self.root / entry.path, self.copies / entry.path)
             return True
         return False
+
+    def _link(self, files: Collection[Entry]) -> None:
+        """Keep the hard links of a file one file."""
+        by_inode: dict[str, Path] = {}
+        for entry in files:
+            copy = self.copies / entry.path
+            first = by_inode.setdefault(entry.inode, copy)
+            if first != copy and filecmp.cmp(first, copy, shallow=False):
+                copy.unlink()
+                copy.hardlink_to(first)
 
     def _prepare(self, changed: Collection[str]) -> set[str]:
         """Give the copies the shape of the changed entries, and keep the content of the last try. Return the files."""
@@ -124,8 +148,9 @@ class _CatchUp:
         kinds = {path: _kind(self.root / path) for path in sorted(wanted)}
         for entry in listing.walk(self.copies):
             kind = _kind(self.copies / entry.path)
-            if kind != kinds.get(entry.path) or kind == stat.S_IFLNK:
-                _remove(self.copies / entry.path)
+            is_link = kind == stat.S_IFREG and (self.copies / entry.path).stat().st_nlink > 1
+            if kind != kinds.get(entry.path) or kind not in (stat.S_IFDIR, stat.S_IFREG) or is_link:
+                remove(self.copies / entry.path)
             else:
                 (self.copies / entry.path).chmod(0o700)
         for path, kind in kinds.items():
@@ -133,6 +158,8 @@ class _CatchUp:
                 (self.copies / path).mkdir(exist_ok=True)
             elif kind == stat.S_IFREG:
                 (self.copies / path).touch()
+            elif kind == stat.S_IFIFO:
+                os.mkfifo(self.copies / path)
         for path in (path for path, kind in kinds.items() if kind == stat.S_IFLNK):
             (self.copies / path).symlink_to((self.root / path).readlink())
         return {path for path, kind in kinds.items() if kind == stat.S_IFREG}
@@ -169,6 +196,8 @@ class _CatchUp:
 def place(record: Path, root: Path) -> None:
     """Put the copies of a record in their places. If it has caught up, remove what was gone at that instant."""
     if (record / FOLDER).is_dir():
+        for folder in (each for each in listing.walk(record / FOLDER) if each.folder):
+            _make_writable(root / folder.path)
         _remove_unlisted(record, root)
         _overlay(record / FOLDER, root)
     sqlite.place(record / sqlite.FOLDER, root)
@@ -182,26 +211,45 @@ def _remove_unlisted(record: Path, root: Path) -> None:
             continue
         is_listed = then.folder == now.folder if then else now.path in journals
         if not is_listed:
-            _remove(root / now.path)
+            remove(root / now.path)
 
 
 def _overlay(copies: Path, root: Path) -> None:
-    for entry in listing.walk(copies):
+    by_inode: dict[str, Path] = {}
+    entries = list(listing.walk(copies))
+    for entry in entries:
         source, target = copies / entry.path, root / entry.path
         if entry.folder:
             target.mkdir(exist_ok=True)
+            continue
+        target.unlink(missing_ok=True)
+        first = by_inode.setdefault(entry.inode, target)
+        if first != target:
+            target.hardlink_to(first)
+        elif _kind(source) == stat.S_IFIFO:
+            os.mkfifo(target)
+        elif source.is_symlink():
+            target.symlink_to(source.readlink())
         else:
-            target.unlink(missing_ok=True)
-            shutil.copyfile(source, target, follow_symlinks=False)
-        listing.copy_attributes(source, target)
+            blocks.copy_sparsely(source, target)
+    for entry in reversed(entries):  # a folder may be read-only, and each new entry changes its time
+        listing.copy_attributes(copies / entry.path, root / entry.path)
 
 
 def _kind(path: Path) -> int:
     return stat.S_IFMT(path.lstat().st_mode)
 
 
-def _remove(path: Path) -> None:
-    if _kind(path) == stat.S_IFDIR:
-        shutil.rmtree(path)
-    else:
+def _make_writable(folder: Path) -> None:
+    if folder.is_dir() and not folder.is_symlink() and not os.access(folder, os.W_OK):
+        folder.chmod(folder.stat().st_mode | stat.S_IWUSR)
+
+
+def remove(path: Path) -> None:
+    """Remove a file, or a folder with its content, which may be read-only."""
+    if _kind(path) != stat.S_IFDIR:
         path.unlink()
+        return
+    for folder, _, _ in os.walk(path):
+        _make_writable(Path(folder))
+    shutil.rmtree(path)

@@ -6,6 +6,7 @@ import os
 import random
 import shutil
 from itertools import count
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import blocks, catch_up, listing, sqlite
@@ -146,3 +147,71 @@ def test_the_next_job_reads_a_copied_file_that_restic_would_take_for_unchanged(t
     _, record = saved_while_busy(tmp_path, writer)
     assert caught_up(record, writer) == ""
     assert listing.changed_unseen(writer.root, listing.read(record / listing.FILE))
+
+
+def restored_after(tmp_path, change):
+    """Save the volume, change it before the save ends, and restore it."""
+    volume, restored, record = tmp_path / "volume", tmp_path / "restored", tmp_path / "record"
+    record.mkdir()
+    before = list(listing.hashed(volume))
+    shutil.copytree(volume, restored)
+    change()
+    listing.write(record / listing.FILE, listing.settled(volume, before, 0))
+    assert caught_up(record, SimpleNamespace(root=volume)) == ""
+    catch_up.place(record, restored)
+    assert content_of(restored) == content_of(volume)
+    return restored
+
+
+def test_a_new_file_is_not_restored_without_an_earlier_one(tmp_path):
+    for name in ("blobs", "index"):
+        (tmp_path / "volume" / name).mkdir(parents=True)
+
+    def upload():
+        for path in ("volume/blobs/1", "volume/index/1", "restored/index/1"):  # the save has passed the blobs
+            (tmp_path / path).write_text("1")
+
+    restored_after(tmp_path, upload)
+    assert not listing.changed_unseen(tmp_path / "volume", listing.read(tmp_path / "record" / listing.FILE))
+
+
+def test_hard_links_holes_and_pipes_stay(tmp_path):
+    volume = tmp_path / "volume"
+    volume.mkdir()
+    (volume / "disk").write_text("boot")
+
+    def change():
+        os.truncate(volume / "disk", 4 * 2**20)
+        (volume / "link").hardlink_to(volume / "disk")
+        os.mkfifo(volume / "pipe")
+
+    restored = restored_after(tmp_path, change)
+    assert (restored / "link").samefile(restored / "disk")
+    assert (restored / "disk").stat().st_blocks <= (volume / "disk").stat().st_blocks + blocks.SIZE // 512
+
+
+def test_a_user_without_root_restores_into_read_only_folders(tmp_path, monkeypatch):
+    folder, unlink = tmp_path / "volume" / "sealed", os.unlink
+    (folder / "old").mkdir(parents=True)
+    for path in (folder / "log", folder / "old" / "log"):
+        path.write_text("1")
+        path.parent.chmod(0o555)
+
+    def may_write(path, *_):
+        return os.stat(path).st_mode & 0o200
+
+    def unlink_without_root(path, *, dir_fd=None):
+        if not may_write(os.path.dirname(path) if dir_fd is None else dir_fd):
+            raise PermissionError(path)
+        unlink(path, dir_fd=dir_fd)
+
+    def change():
+        (folder / "log").write_text("12")
+        for each in (folder, folder / "old"):
+            each.chmod(0o755)
+        shutil.rmtree(folder / "old")
+        folder.chmod(0o555)
+        monkeypatch.setattr(os, "access", may_write)
+        monkeypatch.setattr(os, "unlink", unlink_without_root)
+
+    restored_after(tmp_path, change)
