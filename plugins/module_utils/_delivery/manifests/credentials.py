@@ -64,10 +64,14 @@ def _advice(found: Found, path: KeyPath, as_variable: str) -> str:
 
 
 def without_replaced(found: Sequence[Found], setting: Setting, variables: Collection[str]) -> list[Found]:
-    """Remove each credential whose variables score.yaml sets. Its readers get those variables."""
+    """Remove each credential whose variables score.yaml sets. Its readers get those variables.
+
+    A credential with the name of a plain variable goes, too, so that its readers are told to use a second name.
+    """
     copies = [replace(each, body=copy.deepcopy(each.body)) for each in found]
     workloads = [each for each in copies if not setting.omits(each.kind, each.name)]
     specs = list(map(pods.spec, workloads))
+    variables = {*variables, *plain_variables(copies, setting)}
     keys: _Keys = {}
     for workload, container in ((each, one) for each in workloads for one in pods.containers(pods.spec(each))):
         for entry in items(container, "env"):
@@ -79,6 +83,20 @@ def without_replaced(found: Sequence[Found], setting: Setting, variables: Collec
         for key in below(config_map.body, "data"):
             _take_out(config_map, key, specs, variables, keys)
     return copies
+
+
+def plain_variables(found: Sequence[Found], setting: Setting) -> set[str]:
+    """Return the variables of the service's image that are neither credentials nor taken from a Secret."""
+    workloads = [each for each in found if not setting.omits(each.kind, each.name)]
+    own = [one for each in workloads for one in pods.containers(pods.spec(each)) if pods.is_own(one, setting)]
+    written = [each for one in own for each in items(one, "env") if not below(each, "valueFrom")]
+    names = {str(each.get("name")) for each in written if not is_credential(each.get("name"), each.get("value"))}
+    for config_map in (each for each in workloads if each.kind == "ConfigMap"):
+        for key, value in below(config_map.body, "data").items():
+            takers = [name for _, name in _variables_from(own, config_map.name, key)]
+            if not any(is_credential(name, value) for name in (key, *takers)):
+                names.update(takers)
+    return names
 
 
 def _take_out(

@@ -106,7 +106,7 @@ def _rendered(tree: Tree, source: Source, setting: Setting, namespace: str, decl
 
 def _reserve_secrets(objects: Sequence[Found], setting: Setting, declared: Declared) -> list[Finding]:
     workloads = selection.with_pods(objects, setting, declared.helm_tests)
-    return secret_readers.reserve(workloads, objects, setting, declared.variables)
+    return secret_readers.reserve(workloads, objects, setting, declared.variables, declared.files)
 
 
 def _tried(tree: Tree, source: Source, setting: Setting, namespace: str, declared: Declared) -> Rendering | Refused:

@@ -8,7 +8,7 @@ This comes before all checks, so they judge what is released.
 from __future__ import annotations
 
 import copy
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -22,12 +22,13 @@ _IDENTITY = ("apiVersion", "kind", "metadata", "metadata.name")
 def applied(objects: Sequence[Found], omit: Collection[str]) -> tuple[list[Found], set[str]]:
     """Return the objects without those fields, and the entries of `omit` that have removed something."""
     results, used = [], set()
+    config_maps = {each.name: each for each in objects if each.kind == "ConfigMap"}
     for found in objects:
         result = replace(found, body=copy.deepcopy(found.body))
         volumes = _volume_names(result)
         used |= _remove_fields(result, omit)
         _unmount(result, volumes - _volume_names(result))
-        used |= _replace_config_maps(result, omit)
+        used |= _replace_config_maps(result, omit, config_maps)
         results.append(result)
     return results, used
 
@@ -97,7 +98,7 @@ def _unmount(found: Found, volumes: Collection[str]) -> None:
                 mounts.remove(mount)
 
 
-def _replace_config_maps(found: Found, omit: Collection[str]) -> set[str]:
+def _replace_config_maps(found: Found, omit: Collection[str], config_maps: Mapping[str, Found]) -> set[str]:
     """An omitted ConfigMap gives way to the variables and files of score.yaml, as a Secret does."""
     pod, used = pods.spec(found), set()
     volumes = items(pod, "volumes")
@@ -111,7 +112,18 @@ def _replace_config_maps(found: Found, omit: Collection[str]) -> set[str]:
     for sources, key, instead in kinds:
         for source in sources:
             if (entry := f"ConfigMap/{below(source, key).get('name')}") in omit:
-                del source[key]
+                reference = source.pop(key)
                 source.update(instead)
+                if key == "configMap" and (files := _files_of(reference, config_maps)):
+                    source["secret"] = source["secret"] | {"items": files}
                 used.add(entry)
     return used
+
+
+def _files_of(reference: Mapping[str, Any], config_maps: Mapping[str, Found]) -> list[dict[str, Any]]:
+    """Return the files of a mounted ConfigMap. Their keys name it, since another may have a file of the same name."""
+    name = str(reference.get("name"))
+    body = config_maps[name].body if name in config_maps else {}
+    whole = [{"key": key, "path": key} for key in (*below(body, "data"), *below(body, "binaryData"))]
+    chosen = items(reference, "items") or whole
+    return [{"key": f"{name}/{each.get('key')}", "path": each.get("path")} for each in chosen]

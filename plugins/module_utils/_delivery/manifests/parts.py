@@ -29,7 +29,7 @@ class Declared:
     """The parts of score.yaml that the objects must agree with. ``called``: the services that it calls.
 
     ``routed``: the paths of the service to which its routes lead, after any rewrite.
-    ``files``: the texts of its files by their targets, without their placeholders.
+    ``files``: the texts of its files by their targets, without their placeholders; empty for a binary file.
     """
 
     variables: Collection[str]

@@ -142,7 +142,7 @@ def belongs(found: Found, workload: Found) -> bool:
     return found.kind == "PodDisruptionBudget" and selects(selector, workload)
 
 
-def _sources(volume: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def sources(volume: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     return [volume, *items(volume, "projected", "sources")]
 
 
@@ -153,7 +153,7 @@ def config_map_references(pod: Mapping[str, Any]) -> list[Object]:
 
 
 def _whole_config_maps(pod: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    found = [below(source, "configMap") for volume in items(pod, "volumes") for source in _sources(volume)]
+    found = [below(source, "configMap") for volume in items(pod, "volumes") for source in sources(volume)]
     found += [below(each, "configMapRef") for one in containers(pod) for each in items(one, "envFrom")]
     return [each for each in found if each]
 
@@ -172,7 +172,7 @@ def secret_names(pod: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield the field and the name of each Secret that a pod takes as a whole."""
     yield from (("imagePullSecrets", str(each.get("name"))) for each in items(pod, "imagePullSecrets"))
     for volume in items(pod, "volumes"):
-        for secret in filter(None, (below(source, "secret") for source in _sources(volume))):
+        for secret in filter(None, (below(source, "secret") for source in sources(volume))):
             yield f"volume {volume.get('name')}", str(secret.get("secretName", secret.get("name")))
     for container in containers(pod):
         secrets = (below(each, "secretRef") for each in items(container, "envFrom"))

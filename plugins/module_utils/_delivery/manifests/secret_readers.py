@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_files, secret_keys
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
@@ -84,12 +84,13 @@ def reserve(
     objects: Sequence[Found],
     setting: Setting,
     variables: Collection[str],
+    files: Collection[str],
 ) -> list[Finding]:
     """Change the workloads in place, and return the findings about secrets that score.yaml lacks."""
     readers = find(workloads, objects, setting, variables)
     findings = list(_undelivered(readers, setting, variables))
+    findings += secret_files.reserve(workloads, readers.secrets, setting, files)
     for workload in workloads:
-        _reserve_folders(pods.of_any(workload), setting)
         for container in pods.containers(pods.of_any(workload)):
             own = {each.name: name for each, name in readers.sources.items() if each.container is container}
             _rewrite(container, {name: source for name, source in own.items() if source in variables})
@@ -210,12 +211,3 @@ def _drop_sources(container: Any, secrets: Collection[str]) -> None:
     for source in items(container, "envFrom"):
         if str(below(source, "secretRef").get("name")) in secrets:
             container["envFrom"].remove(source)
-
-
-def _reserve_folders(pod: Mapping[str, Any], setting: Setting) -> None:
-    volumes = items(pod, "volumes")
-    references: list[tuple[Any, str]] = [(below(each, "secret"), "secretName") for each in volumes]
-    references += [(below(one, "secret"), "name") for each in volumes for one in items(each, "projected", "sources")]
-    for reference, key in references:
-        if key in reference and (reference[key] == pods.OF_SCORE or setting.omits("Secret", str(reference[key]))):
-            reference[key] = pods.RESERVED

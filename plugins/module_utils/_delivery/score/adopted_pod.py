@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import TEMPORARY_VOLUME, VOLUME_PREFIX
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, pods, secret_keys
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, pods, secret_files, secret_keys
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_secrets, adoption, configuration, disk, pod
@@ -178,7 +178,7 @@ def _container(context: Context, written: Manifest, config: Configuration, secre
         "envFrom": [*sources, *ours.get("envFrom", ())],
         "resources": ours["resources"],
         "securityContext": _container_security(context, ours["securityContext"], written.get("securityContext", {})),
-        "volumeMounts": _mounts(mounts, ours["volumeMounts"]),
+        "volumeMounts": _mounts(mounts, _at_their_paths(ours["volumeMounts"], written)),
     }
     return {key: value for key, value in made.items() if value not in ([], {}, "")}
 
@@ -214,6 +214,13 @@ def _mounts(theirs: Sequence[Manifest], ours: Sequence[Manifest]) -> list[Manife
     temporary = [_named_apart(each) for each in ours if each["name"] == TEMPORARY_VOLUME]
     others = [each for each in ours if each["name"] != TEMPORARY_VOLUME]
     return list({each["mountPath"].rstrip("/"): each for each in (*temporary, *theirs, *others)}.values())
+
+
+def _at_their_paths(mounts: Sequence[Manifest], written: Manifest) -> list[Manifest]:
+    """Move each file that has a second path in score.yaml to where the container reads it."""
+    by_path, paths = {each["mountPath"]: each for each in mounts}, secret_files.second_paths(written)
+    moved = [by_path[second] | {"mountPath": path} for second, path in paths]
+    return [*(each for each in mounts if each["mountPath"] not in dict(paths)), *moved]
 
 
 def _named_apart(volume: Manifest) -> Manifest:

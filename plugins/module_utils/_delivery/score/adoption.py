@@ -83,7 +83,7 @@ def _declared(workload: Workload) -> Declared:
         migrates=workload.migration is not None,
         routed=_routed(workload),
         helm_tests=bool(workload.smoke.get("helmTests")),
-        files={file.target: _text(file.content) for file in workload.main.files if file.content},
+        files={file.target: _text(file.content) if file.content else "" for file in workload.main.files},
     )
 
 

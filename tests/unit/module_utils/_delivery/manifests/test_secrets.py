@@ -184,3 +184,76 @@ def test_a_stored_spec_gives_the_secrets_that_it_gave(tmp_path: Path, version: i
     assert checkout.listed([item], tmp_path)[0].description() == opened.description
     given = {container["name"]: sorted(reachable(container, spec)) for container, spec in containers_of(render(item))}
     assert given == example["secrets"]
+
+
+def mounting(name: str, source: Any, image: str = "proxy:2", **mount: str) -> dict[str, Any]:
+    container = {"name": name, "image": image, "volumeMounts": [{"name": "keys", "mountPath": "/keys", **mount}]}
+    return deployment(name, container, {"volumes": [{"name": "keys", **source}]})
+
+
+def secret(name: str, **paths: str) -> dict[str, Any]:
+    chosen = {"items": [{"key": key, "path": path} for key, path in paths.items()]} if paths else {}
+    return {"secret": {"secretName": name, **chosen}}
+
+
+def with_files(folder: Path, objects: Any, files: dict[str, str], key: Any = None) -> dict[str, Any]:
+    """``files``: the resource for each path."""
+    contents = {path: {"content": f"${{resources.{name}.value}}"} for path, name in files.items()}
+    resources = {name: {"type": "secret"} for name in files.values()}
+    more = {"containers": {"app": {"image": ".", "files": contents}}, "resources": resources}
+    return service(folder, objects, OMIT | {"main": "shop"} | (key or {}), **more)
+
+
+def files_by_container(item: dict[str, Any]) -> dict[str, dict[str, str]]:
+    dangers.settle(check(item).warnings, restoring=False)
+    found = {}
+    for container, spec in containers_of(render(item)):
+        mounts = [each for each in container["volumeMounts"] if "subPath" in each]
+        found[container["name"]] = {each["mountPath"]: each["name"].removeprefix("binding-") for each in mounts}
+        assert reachable(container, spec) == {f"shop-{name}" for name in found[container["name"]].values()}
+    return found
+
+
+@pytest.mark.parametrize("image", ["proxy:2", f"{IMAGE}:1"])
+@pytest.mark.parametrize("source", [secret("proxy"), secret("app", other="id")])
+def test_two_keys_at_one_path_stay_two_files(tmp_path: Path, image: str, source: Any) -> None:
+    objects = [mounting("shop", secret("app", id="id"), f"{IMAGE}:1"), mounting("proxy", source, image)]
+    with pytest.raises(InvalidInput, match="another container has its own file there") as refused:
+        files_by_container(with_files(tmp_path, objects, {"/keys/id": "one"}))
+    (second,) = re.findall(r"write its file as (\S+) under `files`", str(refused.value))
+    item = with_files(tmp_path / "shop", objects, {"/keys/id": "one", second: "two"})
+    assert files_by_container(item) == {"shop": {"/keys/id": "one"}, "proxy": {"/keys/id": "two"}}
+    assert render(as_stored(item, tmp_path / "kept")).definitions == render(item).definitions
+    item = with_files(tmp_path, objects, {"/keys/id": "one"}, {"sharedSecrets": ["/keys/id"]})
+    assert files_by_container(item) == {"shop": {"/keys/id": "one"}, "proxy": {"/keys/id": "one"}}
+
+
+@pytest.mark.parametrize(
+    ("own", "mount", "other"),
+    [
+        (secret("app"), {}, secret("proxy")),
+        (secret("pair", public="public"), {}, secret("pair", private="private")),
+        (secret("pair"), {"mountPath": "/keys/public", "subPath": "public"}, secret("proxy")),
+        ({"configMap": {"name": "settings"}}, {}, secret("proxy")),
+        (secret("app"), {}, {"projected": {"sources": [{"secret": {"name": "proxy"}}, {"downwardAPI": {}}]}}),
+    ],
+)
+def test_a_container_gets_only_the_files_of_its_own_mount(tmp_path: Path, own: Any, mount: Any, other: Any) -> None:
+    objects = [mounting("shop", own, f"{IMAGE}:1", **mount), mounting("proxy", other)]
+    objects += [thing("Secret", "app", stringData={"public": ""}), thing("ConfigMap", "settings", data={"public": ""})]
+    key = {"secretKeys": {"proxy": ["private"]}, "omit": ["Secret", "ConfigMap/settings"]}
+    item = with_files(tmp_path, objects, {"/keys/public": "one", "/keys/private": "two"}, key)
+    assert files_by_container(item) == {"shop": {"/keys/public": "one"}, "proxy": {"/keys/private": "two"}}
+
+
+@pytest.mark.parametrize("is_in_config_map", [False, True])
+def test_the_advice_for_a_credential_keeps_a_plain_variable_of_its_name(tmp_path: Path, is_in_config_map: bool) -> None:
+    plain, written = {"name": "PASSWORD", "value": ""}, {"env": [{"name": "PASSWORD", "value": VALUE}]}
+    of_database = {"envFrom": [{"configMapRef": {"name": "db"}}]} if is_in_config_map else written
+    settings = [thing("ConfigMap", "db", data={"PASSWORD": VALUE})] if is_in_config_map else []
+    item = followed(service(tmp_path, [deployment(container={"env": [plain]}), *database(of_database), *settings]))
+    rendered = render(item)
+    (application, spec), (bundled, _) = containers_of(rendered)
+    assert (reachable(application, spec), variables_of(application)["PASSWORD"]) == (set(), set())
+    assert variables_of(bundled)["PASSWORD"]
+    assert VALUE not in json.dumps(rendered.definitions)

@@ -1,0 +1,164 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Write into the team's pods which container reads which file of score.yaml, as secret_readers.py does for variables.
+
+The mounts of omitted Secrets give way to a mount of ``pods.RESERVED`` for each file.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
+
+_SECOND_PATHS = "/files-of/"
+"""Below this folder, score.yaml has the files whose usual path stands for another Secret."""
+_VOLUME = "files-of-score"
+
+
+@dataclass(frozen=True, eq=False)
+class _Request:
+    """A file below a mount. ``has_key``: the Secret puts a key there; None if its keys are unknown."""
+
+    workload: Found
+    container: Mapping[str, Any]
+    secret: str
+    key: str
+    has_key: bool | None
+
+    @property
+    def second_path(self) -> str:
+        return _SECOND_PATHS + f"{self.secret}/{self.key}".removeprefix(f"{pods.OF_SCORE}/")
+
+
+def reserve(
+    workloads: Sequence[Found],
+    secrets: Mapping[str, Sequence[str]],
+    setting: Setting,
+    files: Collection[str],
+) -> list[Finding]:
+    """Change the workloads in place, and return the findings. ``secrets``: their keys, as far as these are known."""
+    mounts: dict[int, list[dict[str, str]]] = {}
+    findings = []
+    for target in sorted(files):
+        requests = _of_file(target, workloads, secrets, setting)
+        for each in requests:
+            is_first = each.second_path == requests[0].second_path
+            if is_first or each.has_key is False or target in setting.shared:
+                mounts.setdefault(id(each.container), []).append({"mountPath": target})
+            elif each.second_path in files:
+                mount = {"mountPath": each.second_path, "subPath": target.lstrip("/")}
+                mounts.setdefault(id(each.container), []).append(mount)
+            else:
+                findings.append(_refusal(each, target))
+    for workload in workloads:
+        _rewrite(pods.of_any(workload), mounts, setting)
+    return findings
+
+
+def second_paths(container: Mapping[str, Any]) -> list[tuple[str, str]]:
+    """Return the path in score.yaml and that in the container, for each file whose paths differ."""
+    mounts = [each for each in items(container, "volumeMounts") if each["name"] == _VOLUME and "subPath" in each]
+    return [(each["mountPath"], f"/{each['subPath']}") for each in mounts]
+
+
+def _of_file(
+    target: str,
+    workloads: Sequence[Found],
+    secrets: Mapping[str, Sequence[str]],
+    setting: Setting,
+) -> list[_Request]:
+    """Return the requests by their claim to the path. A file that no Secret has goes to all that mount its folder."""
+    requests = []
+    for workload in workloads:
+        for container in pods.containers(pods.of_any(workload)):
+            found = _of_container(target, workload, container, secrets, setting)
+            requests += sorted(found, key=_doubt)[:1]
+
+    def rank(request: _Request) -> tuple[int, bool, bool]:
+        is_own = pods.is_own(request.container, setting)
+        return _doubt(request), not is_own, request.workload.kind not in pods.LASTING
+
+    return sorted([each for each in requests if each.has_key is not False] or requests, key=rank)
+
+
+def _doubt(request: _Request) -> int:
+    return (True, None, False).index(request.has_key)
+
+
+def _of_container(
+    target: str,
+    workload: Found,
+    container: Mapping[str, Any],
+    secrets: Mapping[str, Sequence[str]],
+    setting: Setting,
+) -> Iterator[_Request]:
+    volumes = {str(each.get("name")): each for each in items(pods.of_any(workload), "volumes")}
+    mounts = [(str(each.get("mountPath")), each) for each in items(container, "volumeMounts")]
+    for folder, mount in sorted(mounts, key=lambda each: -len(each[0])):  # an inner mount hides an outer one
+        if not PurePosixPath(target).is_relative_to(folder):
+            continue
+        path = PurePosixPath(str(mount.get("subPath") or ""), PurePosixPath(target).relative_to(folder))
+        for source in _omitted_sources(volumes.get(str(mount.get("name")), {}), setting):
+            name, chosen = _name_of(source), items(source, "secret", "items")
+            keys = [str(each.get("key")) for each in chosen if PurePosixPath(str(each.get("path"))) == path]
+            if keys:
+                yield _Request(workload, container, name, keys[0], True)
+            elif name == pods.OF_SCORE and chosen:  # the team may add files to those of its ConfigMap
+                yield _Request(workload, container, name, str(path), False)
+            elif not chosen or "subPathExpr" in mount:
+                is_known = name in secrets and "subPathExpr" not in mount
+                yield _Request(workload, container, name, str(path), str(path) in secrets[name] if is_known else None)
+
+
+def _name_of(source: Mapping[str, Any]) -> str:
+    secret = below(source, "secret")
+    return str(secret.get("secretName", secret.get("name", "")))
+
+
+def _omitted_sources(volume: Mapping[str, Any], setting: Setting) -> list[Mapping[str, Any]]:
+    named = [(_name_of(each), each) for each in pods.sources(volume)]
+    return [each for name, each in named if name and (name == pods.OF_SCORE or setting.omits("Secret", name))]
+
+
+def _refusal(request: _Request, target: str) -> Finding:
+    is_secret = request.secret != pods.OF_SCORE
+    origin = f"the Secret {request.secret}" if is_secret else "a ConfigMap"
+    hint = f"write its file as {request.second_path} under `files` in score.yaml"
+    if is_secret and not request.has_key:
+        hint += f". If that Secret has no such file, {pods.how_to_name_keys(request.secret)}"
+    hint += f". Or, if all containers may have one file, add {target} to `sharedSecrets` below `manifests`"
+    cause = f"takes {target} from {origin}, but another container has its own file there"
+    subject = f"container {request.container.get('name')}"
+    return secret_keys.stopping_releases(request.workload.refusal(subject, cause, hint))
+
+
+def _rewrite(pod: Any, mounts: Mapping[int, Sequence[Mapping[str, str]]], setting: Setting) -> None:
+    emptied = _drop_sources(pod, setting)
+    containers: list[Any] = pods.containers(pod)
+    for container in containers:
+        for mount in items(container, "volumeMounts"):
+            if str(mount.get("name")) in emptied:
+                container["volumeMounts"].remove(mount)
+        for added in mounts.get(id(container), ()):
+            container["volumeMounts"].append({"name": _VOLUME, **added})
+    if any(id(each) in mounts for each in containers):
+        pod["volumes"].append({"name": _VOLUME, "secret": {"secretName": pods.RESERVED}})
+
+
+def _drop_sources(pod: Any, setting: Setting) -> set[str]:
+    """Remove the omitted Secrets from the volumes. Return the names of the volumes that had nothing else."""
+    emptied = set()
+    for volume in items(pod, "volumes"):
+        omitted, projected = _omitted_sources(volume, setting), items(volume, "projected", "sources")
+        if omitted and all(each in omitted for each in projected):
+            pod["volumes"].remove(volume)
+            emptied.add(str(volume.get("name")))
+        elif omitted:
+            volume["projected"]["sources"] = [each for each in projected if each not in omitted]
+    return emptied
