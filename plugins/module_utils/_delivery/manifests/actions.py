@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 Actions = Mapping[str, Sequence[str]]
 """The text between the braces of each action, by template."""
@@ -27,11 +27,21 @@ def function(name: str) -> re.Pattern[str]:
 
 
 LOOKUP = function("lookup")
+_FOUND = 'dict "metadata" dict "data" dict "spec" dict "status" dict "items" (list dict)'
+"""In place of `lookup`, this takes its four arguments as two further entries."""
 
 
 def of(contents: Mapping[str, bytes]) -> dict[str, list[str]]:
     templates = [path for path in contents if "templates/" in path and not path.endswith("NOTES.txt")]
     return {path: _ACTION.findall(contents[path].decode(errors="replace")) for path in templates}
+
+
+def with_each_lookup_finding(template: bytes) -> Iterator[bytes]:
+    """Yield the template once for each `lookup`, which there finds an object without content."""
+    text = template.decode(errors="surrogateescape")
+    for action in _ACTION.finditer(text):
+        for call in LOOKUP.finditer(text, *action.span(1)):
+            yield f"{text[: call.start()]}{_FOUND}{text[call.end() :]}".encode(errors="surrogateescape")
 
 
 def using(pattern: re.Pattern[str], actions: Actions) -> list[str]:

@@ -19,5 +19,10 @@ MISSING_PAUSE = Danger(
     "containers, per service",
     "A hook `preStop` replaces the pause before SIGTERM, so the load balancer loses requests in each release.",
 )
+EMPTY_LOOKUP = Danger(
+    "empty_lookup",
+    "objects, per service",
+    "An object depends on `lookup`, which finds nothing. So each release has it as at the first installation.",
+)
 LACKING_SECRET = "lacking_secret"
 """A container would go without a secret. No waiver lifts this, since score.yaml can say what it needs."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
@@ -25,7 +26,7 @@ _KINDS = ",".join(f"{kind.api_version}/{kind.kind}" for kind in kinds.BUILT_IN.v
 """A cluster tells a chart of its kinds. Helm alone knows only their groups."""
 
 _NOW = actions.function("now")
-_STEP = re.compile(r"\.Release\.Is(Install|Upgrade)")
+_STEP = re.compile(r"\bIs(Install|Upgrade)\b")  # also through a variable, or `with .Release`
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,7 @@ class Outputs:
     """``again``: of another time and namespace. ``at_install``: of an installation, if the chart tells that apart.
 
     ``by_revision``: the templates that decide by the release's number, which is always 1.
+    ``if_found``: for each `lookup`, the output if it found something.
     """
 
     first: str
@@ -40,6 +42,7 @@ class Outputs:
     at_install: str = ""
     findings: Sequence[Finding] = ()
     by_revision: Sequence[str] = ()
+    if_found: Sequence[str] = ()
 
 
 def render(complete: dependencies.Chart, source: Source, release: str, with_tests: bool) -> Outputs:
@@ -64,7 +67,16 @@ def render(complete: dependencies.Chart, source: Source, release: str, with_test
     elsewhere = f"--namespace={source.namespace or _OTHER_NAMESPACE}"
     again = helm.run([*arguments, _WITHOUT_SCHEMA, elsewhere], _ZONES[1], delay)
     again = again.replace(_OTHER_NAMESPACE, NAMESPACE)
-    return Outputs(first, again, at_install, [*findings, *of_schema], actions.deciding_by(".Release.Revision", written))
+    by_revision = actions.deciding_by(".Release.Revision", written)
+    if_found = list(_if_found(complete.files, chart, arguments, written))
+    return Outputs(first, again, at_install, [*findings, *of_schema], by_revision, if_found)
+
+
+def _if_found(contents: Mapping[str, bytes], chart: str, arguments: Sequence[str], written: Actions) -> Iterator[str]:
+    for path in actions.using(actions.LOOKUP, _own(written, chart)):
+        for template in actions.with_each_lookup_finding(contents[path]):
+            with suppress(Refused):  # the template reads a value of the object, which nobody can know
+                yield Program("helm", {**contents, path: template}, chart).run([*arguments, _WITHOUT_SCHEMA], _ZONES[0])
 
 
 def render_stored(contents: Mapping[str, bytes], source: Source, release: str, namespace: str, with_tests: bool) -> str:

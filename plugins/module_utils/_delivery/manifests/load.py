@@ -24,6 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
     selection,
     stored_objects,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import EMPTY_LOOKUP
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Found, Refused, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared, Parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.rendering import Rendering
@@ -138,6 +139,7 @@ def _judged(
             assigned, faults = parts.assign(selected, setting, declared)
             variants |= {name: assigned} if assigned else {}
             findings = [*selected.findings, *faults, *_of_installation(rendered, selected, setting)]
+            findings += _of_lookups(rendered, selected, setting)
             findings += addresses.check(selected, setting, declared, namespace) if assigned else []
             findings += () if is_stored else credentials.in_objects(stored_objects.chosen(rendered, selected), setting)
             findings += () if is_stored else _of_secrets(rendered, selected, setting)
@@ -173,12 +175,21 @@ def _of_installation(rendered: Rendering, selected: Selection, setting: Setting)
             yield each.refusal("", "exists only when the chart is installed, so no release has it", hint)
 
 
+def _of_lookups(rendered: Rendering, selected: Selection, setting: Setting) -> Iterator[Finding]:
+    others = {each.title for each in selected.others}
+    for each in rendered.by_lookup:
+        if each.title not in others and not setting.omits(each.kind, each.name):
+            message = "depends on `lookup`, which finds nothing, so each release would be like the first"
+            warning = each.warning(message, f"decide by a value instead, or {each.omission}")
+            yield replace(warning, danger=EMPTY_LOOKUP.name, waivable=(each.title,))
+
+
 def _with_variants(finding: Finding, names: Sequence[str]) -> Finding:
     return finding if "" in names else replace(finding, message=f"{finding.message} (variant {', '.join(names)})")
 
 
 def _idle_omissions(setting: Setting, renderings: Sequence[Rendering]) -> Iterator[Finding]:
-    found = [one for each in renderings for one in (*each.objects, *each.at_install)]
+    found = [one for each in renderings for one in (*each.objects, *each.at_install, *each.by_lookup)]
     known = {name for each in found for name in (each.kind, each.title, *_referred(each))}
     known |= {entry for each in renderings for entry in each.omitted}
     for name in (name for name in setting.omit if name not in known):

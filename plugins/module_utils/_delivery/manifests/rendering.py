@@ -30,6 +30,7 @@ class Rendering:
     ``at_install``: those that a chart has only, or differently, when it is installed.
     ``omitted``: the entries of `omit` that have removed a field or a reference.
     ``by_revision``: see ``helm.Outputs``. ``undelivered``: the secrets that pods ask for in vain.
+    ``by_lookup``: the objects that would come, go or differ if a `lookup` found something.
     """
 
     objects: list[Found]
@@ -39,6 +40,7 @@ class Rendering:
     omitted: frozenset[str] = frozenset()
     by_revision: Sequence[str] = ()
     undelivered: Sequence[Finding] = ()
+    by_lookup: Sequence[Found] = ()
 
 
 def render(tree: Tree, source: Source, release: str, namespace: str, with_tests: bool = False) -> Rendering:
@@ -105,7 +107,19 @@ def _of_chart(outputs: helm.Outputs, chart: str, namespace: str) -> Rendering:
     steady, steady_again = restarts.removed(first, again)
     usual = list(map(restarts.essence, steady))
     at_install = tuple(each for each in installed if restarts.essence(each) not in usual)
-    return Rendering(steady, steady_again, tuple(outputs.findings), at_install, by_revision=outputs.by_revision)
+    rendered = Rendering(steady, steady_again, tuple(outputs.findings), at_install, by_revision=outputs.by_revision)
+    by_lookup = [each for text in outputs.if_found for each in _by_lookup(steady, text, chart, namespace)]
+    return replace(rendered, by_lookup=by_lookup)
+
+
+def _by_lookup(usual: Sequence[Found], output: str, chart: str, namespace: str) -> list[Found]:
+    try:
+        others = _of_templates(output.replace(NAMESPACE, namespace), chart, is_strict=False)
+    except Refused:  # a value of the object is missing in the text
+        return []
+    of_usual, of_others = (list(map(restarts.essence, each)) for each in (usual, others))
+    gone = [each for each in usual if restarts.essence(each) not in of_others]
+    return [*gone, *(each for each in others if restarts.essence(each) not in of_usual)]
 
 
 def _of_templates(output: str, chart: str, is_strict: bool) -> list[Found]:

@@ -8,6 +8,7 @@ A container has a single such hook, so Slipway can only lengthen a pause that th
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -20,8 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.c
 
 _SHELL = r"(?:/usr)?(?:/bin/)?(?:ba)?sh -c "
 _SLEEP = r"\s*(?:/usr)?(?:/bin/)?sleep (?P<seconds>\d{1,5})s? *"
-_ONLY_SLEEPS = re.compile(rf"(?:{_SHELL})?{_SLEEP}\s*")
-_SLEEPS_FIRST = re.compile(rf"{_SLEEP}(?:;|&&|\n)")
+_ONLY_SLEEPS = re.compile(rf"{_SLEEP}\s*")
+_SLEEPS_FIRST = re.compile(rf"{_SLEEP}(?P<then>;|&&|\n)")
 
 
 def lengthened(container: Manifest, seconds: int) -> Manifest:
@@ -54,15 +55,29 @@ def warnings(context: Context) -> Iterator[str]:
 
 def _pause(hook: Mapping[str, Any]) -> int | None:
     """Return the seconds that a hook waits before it does anything else."""
-    sleep = _ONLY_SLEEPS.fullmatch(" ".join(_command(hook))) or _sleep_of_script(hook)
+    sleep = _ONLY_SLEEPS.fullmatch(_script(hook) or shlex.join(_command(hook))) or _sleep_of_script(hook)
     return int(sleep["seconds"]) if sleep else below(hook, "sleep").get("seconds")
 
 
 def _sleep_of_script(hook: Mapping[str, Any]) -> re.Match[str] | None:
+    first = _SLEEPS_FIRST.match(_script(hook))
+    return None if first and first["then"] == "&&" and _may_detach(first.string) else first
+
+
+def _may_detach(script: str) -> bool:
+    """In `sleep 5 && stop &`, the sleep runs in the background, too, and the hook ends at once."""
+    try:
+        return "&" in shlex.shlex(script, punctuation_chars=True)
+    except ValueError:
+        return True
+
+
+def _script(hook: Mapping[str, Any]) -> str:
+    """Return the script of a hook that starts a shell. Words after the script are not part of it."""
     match _command(hook):
         case [shell, option, script] if re.fullmatch(_SHELL, f"{shell} {option} "):
-            return _SLEEPS_FIRST.match(script)
-    return None
+            return script
+    return ""
 
 
 def _command(hook: Mapping[str, Any]) -> list[str]:

@@ -61,6 +61,7 @@ metadata:
     waivers:
       dropped_guard: [hosts]
       doubtful_line: [metadata.owner]
+      empty_lookup: [Job/seed]
       missing_pause: [web]
       unchecked_values: [chart]
       unjudged_calls: [rollout]

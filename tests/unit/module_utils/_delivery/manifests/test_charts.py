@@ -12,9 +12,11 @@ from http.server import SimpleHTTPRequestHandler
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.deployed import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import programs
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers
 from support import score
 from support.own_manifests import chart, check, deployment, pod, put, refusal, render, repository, thing, with_annotation
 from support.serving import serving
@@ -84,6 +86,29 @@ def test_an_object_that_only_an_installation_has_is_refused_until_it_is_omitted(
     described["metadata"]["slipway"]["manifests"]["omit"].append("ConfigMap/seed")
     file.write_text(yaml.safe_dump(described))
     assert "seed" not in str(check(item).warnings)
+
+
+def migration_if(condition):
+    template = deployment("seed", pod={"restartPolicy": "Never"})["spec"]["template"]
+    job = thing("Job", "seed", "batch/v1", spec={"template": template})
+    job["metadata"]["annotations"] = {"helm.sh/hook": "pre-upgrade"}
+    return f"{{{{ $release := .Release }}}}{{{{ if {condition} }}}}\n{yaml.safe_dump(job)}{{{{ end }}}}"
+
+
+def test_an_installation_is_noticed_through_a_variable(tmp_path):
+    item = chart(tmp_path, {"seed.yaml": migration_if("not $release.IsUpgrade")})
+    assert "Job/seed: exists only when the chart is installed" in refusal(item)
+
+
+@pytest.mark.parametrize("condition", ['not (lookup "v1" "Secret" "" "a")', '(lookup "v1" "Pod" "" "").items'])
+def test_a_job_that_depends_on_a_lookup_stops_a_release(tmp_path, condition):
+    kept = '{{ $old := lookup "v1" "Secret" "" "b" }}{{ if $old }}# {{ index $old.data "key" | b64dec }}{{ end }}\n'
+    secret = kept + yaml.safe_dump(thing("Secret", "b"))
+    templates = {"seed.yaml": migration_if(condition), "secret.yaml": secret}
+    with pytest.raises(InvalidInput, match=r"Job/seed: depends on `lookup`.*empty_lookup: \[Job/seed\]"):
+        dangers.settle(check(chart(tmp_path, templates, omit=["Secret"])).warnings, restoring=False)
+    left = dangers.settle(check(chart(tmp_path, templates, omit=["Secret", "Job/seed"])).warnings, restoring=False)
+    assert "matches no object" not in str(left)
 
 
 def test_the_schema_of_a_packed_subchart_fetches_nothing(tmp_path):

@@ -239,6 +239,7 @@ BALANCED = score.GATEWAY | {"cidrs": ["10.0.0.0/16"]}
         ({"sleep": {"seconds": 50}}, {"sleep": {"seconds": 50}}),
         (shell("sleep 5; nginx -s quit"), shell("sleep 40; nginx -s quit")),
         (shell("/bin/sleep 15s\nkill -15 1\n"), shell("/bin/sleep 40s\nkill -15 1\n")),
+        (shell("sleep 5 && get 'a&b' 2>&1"), shell("sleep 40 && get 'a&b' 2>&1")),
         (shell("sleep 60 && nginx -s quit"), shell("sleep 60 && nginx -s quit")),
     ],
 )
@@ -257,7 +258,17 @@ def released_hook(item: Any) -> Any:
     return pod(rendered)["containers"][0]["lifecycle"]["preStop"]
 
 
-@pytest.mark.parametrize("hook", [shell("stop; sleep 50"), shell("sleep 50 & stop"), {"httpGet": {"port": 80}}])
+@pytest.mark.parametrize(
+    "hook",
+    [
+        shell("stop; sleep 50"),
+        shell("sleep 50 & stop"),
+        shell("sleep 5 && stop &"),
+        {"exec": {"command": ["sh", "-c", "sleep", "60"]}},
+        {"exec": {"command": ["sleep 60"]}},
+        {"httpGet": {"port": 80}},
+    ],
+)
 def test_a_hook_that_would_lose_requests_is_refused_with_two_ways_out(tmp_path: Path, hook: Any) -> None:
     with pytest.raises(InvalidInput, match="replaces the pause") as refused:
         released_hook(with_hook(tmp_path, hook))

@@ -36,7 +36,7 @@ def if_needed(
     mapped_since: int,
     clock: Clock,
 ) -> str:
-    """Add copies to a record whose listing has changed files, or lacks new ones. Return why that failed; empty if all is well.
+    """Add copies of the changed and the new files to a record. Return why that failed; empty if all is well.
 
     ``mapped_since``: as for ``listing.settled``.
     """

@@ -6,6 +6,7 @@ import os
 import random
 import shutil
 from itertools import count
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -198,10 +199,10 @@ def test_a_user_without_root_restores_into_read_only_folders(tmp_path, monkeypat
         path.parent.chmod(0o555)
 
     def may_write(path, *_):
-        return os.stat(path).st_mode & 0o200
+        return (os.fstat(path) if isinstance(path, int) else Path(path).stat()).st_mode & 0o200
 
     def unlink_without_root(path, *, dir_fd=None):
-        if not may_write(os.path.dirname(path) if dir_fd is None else dir_fd):
+        if not may_write(Path(path).parent if dir_fd is None else dir_fd):
             raise PermissionError(path)
         unlink(path, dir_fd=dir_fd)
 
