@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Any, TypeVar
 
@@ -16,6 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.fold
 
 _Candidate = TypeVar("_Candidate")
 _WITH_A_DEFAULT = re.compile(r"\$\{\w+:?-([^{}]*)\}")
+_ASSIGNMENT = re.compile(r"""(?m)^[ \t]*(?:export )?(\w+) *(?:[?:]?= *|: +)["']?([^\s"'#]+)["']? *(?![^\n])""")
+"""A variable of a Makefile, a script or a pipeline."""
+_VARIABLE = re.compile(r"\$(?:\((\w+)\)|\{(\w+)\}|(\w+))")
 _CONTEXT = re.compile(r"(?m)^(?:context|build): ([\w./-]+)(?![^\n])")
 _DEPLOYS = re.compile(r"\bhelm (?!lint|dep)|\b(?:kustomize|kubectl) |\brepoURL: ")
 """A command that renders or applies files, or the source of an application of Argo CD."""
@@ -40,8 +44,22 @@ def _passages(folder: Folder) -> list[Word]:
         is_near = file.startswith(".") or file.count("/") <= 1
         counts = is_near and not (is_aside(file) or preferred.is_for_development(file) or DOCKERFILE.fullmatch(file))
         if counts and not file.endswith(".json") and _TELLING.search(text := folder.glance(file)):
-            found += _of_value(folder.documents(file) if file.endswith((".yaml", ".yml")) else text, file)
-    return [Word(_WITH_A_DEFAULT.sub(r"\1", passage), passage.where) for passage in found]
+            written = _of_value(folder.documents(file) if file.endswith((".yaml", ".yml")) else text, file)
+            constants = _constants(text)
+            found += (Word(_expanded(passage, constants), passage.where) for passage in written)
+    return found
+
+
+def _constants(text: str) -> dict[str, str]:
+    """Return the variables to which a file gives a single value, which no other variable is part of."""
+    pairs = set(_ASSIGNMENT.findall(_WITH_A_DEFAULT.sub(r"\1", text)))
+    counts = Counter(name for name, _ in pairs)
+    return {name: value for name, value in pairs if counts[name] == 1 and "$" not in value}
+
+
+def _expanded(passage: str, constants: Mapping[str, str]) -> str:
+    with_defaults = _WITH_A_DEFAULT.sub(r"\1", passage)
+    return _VARIABLE.sub(lambda found: constants.get("".join(found.groups("")), found[0]), with_defaults)
 
 
 def deployments(folder: Folder) -> list[str]:

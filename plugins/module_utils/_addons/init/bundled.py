@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.left
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import mark
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.rendered import NAMESPACE, Rendered
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_readers
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.credentials import is_credential, without_replaced
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.credentials import is_credential, plain_variables, without_replaced
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
@@ -161,6 +161,7 @@ def environment(container: Mapping[str, Any], rendered: Rendered, file: str) -> 
 def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found], setting: Setting) -> None:
     """Set the variables that led to a bundled server or hold a secret. All others stay in the team's files."""
     written: list[str] = []
+    plain = plain_variables([*workloads, *rendered.of_kind("ConfigMap")], setting)
     for workload in reversed(workloads):
         for container in pods.containers(pods.spec(workload)):
             given, origins = environment(container, rendered, workload.file)
@@ -169,7 +170,8 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found], settin
     for name, value in draft.given.items():
         draft.project.hidden.learn(name, value)
     draft.variables |= connections.replaced(draft, draft.given)
-    draft.variables |= {name: draft.secret(name) for name in written if name not in draft.variables}
+    taken = {*draft.variables, *plain}  # such a credential gets a second name
+    draft.variables |= {name: draft.secret(name) for name in written if name not in taken}
     _set_secrets(draft, rendered, workloads, setting)
     connections.complete(draft, draft.given)
     own_hosts = tuple(f"{service.name}." for service in rendered.of_kind("Service"))

@@ -27,6 +27,7 @@ _ENVIRONMENT = re.compile(
 _PRODUCTION = ("prod", "production")
 _CHART = "Chart.yaml"
 _VALUES_OPTION = re.compile(r" (?:-f|--values)[ =](\S+)")
+_READ_VALUE = re.compile(r'\.Values(?:\.| ")([\w-]+)')
 _YAML = (".yaml", ".yml")
 _KEYS_OF_AN_OBJECT = [re.compile(rf"""\b{key}["']?\s*:""") for key in ("apiVersion", "kind", "metadata")]
 _DEPLOYMENT = re.compile(r"""\bkind["']?\s*:\s*["']?(?:Deployment|StatefulSet)\b""")
@@ -225,7 +226,8 @@ def _values_files(folder: Folder, chart: str) -> Iterator[str]:
     """A file outside the chart needs both a fitting name and the chart's keys, since it may be another chart's."""
     charts = _folders_with(folder.of_operations, _CHART)
     foreign = [joined(chart, "templates"), *(other for other in charts if not _is_below(f"{chart}/", [other]))]
-    known = below(next(iter(folder.documents(joined(chart, "values.yaml"))), None)).keys()
+    defaults = below(next(iter(folder.documents(joined(chart, "values.yaml"))), None)).keys()
+    known = defaults | _keys_in_templates(folder, chart)
     for file in folder.of_operations:
         path = posixpath.relpath(file, chart)
         has_the_name = "values" in path.lower() or bool(environment(path))
@@ -233,10 +235,15 @@ def _values_files(folder: Folder, chart: str) -> Iterator[str]:
         if not file.endswith(_YAML) or is_own or (leaves(path) and not has_the_name) or has_objects(folder, file):
             continue
         keys = below(next(iter(folder.documents(file)), None)).keys()
-        has_the_keys = len(keys & known) * 2 > len(keys) or (not known and "values" in path.lower())
+        has_the_keys = len(keys & known) * 2 > len(keys) or (not defaults and "values" in path.lower())
         is_inside = not leaves(path) and (chart != "." or "values" in path.lower())
         if has_the_keys or (has_the_name and is_inside):
             yield file
+
+
+def _keys_in_templates(folder: Folder, chart: str) -> set[str]:
+    templates = [file for file in folder.of_operations if _is_below(file, [joined(chart, "templates")])]
+    return {key for file in templates for key in _READ_VALUE.findall(folder.glance(file))}
 
 
 def _chart(folder: Folder, chart: str) -> list[Candidate]:
@@ -275,9 +282,16 @@ def _layers(folder: Folder, chart: str) -> list[tuple[str, ...]]:
     usable = {file for file in folder.of_operations if file.endswith(_YAML)} - {joined(chart, "values.yaml")}
     commands = [each for each in automation.deployments(folder) if "helm " in each and "\n" not in each]
     own = [each for each in commands if others.isdisjoint(automation.words(each))]
-    named = [automation.words(" ".join(_VALUES_OPTION.findall(each))) for each in own]
-    layers = [tuple(file for file in files if file in usable) for files in named]
+    layers = [tuple(file for file in _values_in(each, chart) if file in usable) for each in own]
     return list(dict.fromkeys(filter(None, layers)))
+
+
+def _values_in(command: str, chart: str) -> list[str]:
+    """A command may run in a subfolder, which its path of the chart tells."""
+    paths = [posixpath.normpath(word) for word in command.split() if word.startswith(".") or "/" in word]
+    folders = [chart.removesuffix(path) for path in paths if f"/{chart}".endswith(f"/{path}")]
+    start = next(iter(folders), chart if "." in paths else "")
+    return [joined(start or ".", file) for file in automation.words(" ".join(_VALUES_OPTION.findall(command)))]
 
 
 def _overlays(overlays: Sequence[str]) -> Iterator[Candidate]:

@@ -22,6 +22,7 @@ CHART = {"chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "ch
 CHART |= {"chart/templates/all.yaml": text(deployment(), service()), "Dockerfile": DOCKERFILE}
 BASE = {"k8s/base/app.yaml": text(deployment()), "k8s/base/kustomization.yaml": "resources: [app.yaml]\n"}
 KANIKO = "executor --dockerfile ${CI_PROJECT_DIR}/Dockerfile --target web --destination $CI_REGISTRY_IMAGE"
+WITH_VARIABLES = f"TO ?= {IMAGE}\nFILE := Dockerfile.alpine\nall:\n\tdocker build --push -f $(FILE) -t ${{TO}}:$(V) .\n"
 TWO_COMMANDS = "-f a.yaml -f b.yaml\nhelm upgrade shop $CHART --values=a.yaml,$TOP/c.yaml"
 TWO_PROGRAMS = f"{DOCKERFILE.replace('slim', 'slim AS web')}{DOCKERFILE.replace('slim', 'slim AS jobs')}"
 
@@ -72,6 +73,7 @@ def composed(**build):
         ),
         (composed(dockerfile="Dockerfile.${OS:-alpine}"), ["Dockerfile.alpine"]),
         ({"Makefile": f"image:\n\tdocker build -t {IMAGE} \\\n -f Dockerfile.alpine .\n"}, ["Dockerfile.alpine"]),
+        ({"Makefile": WITH_VARIABLES, "Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
         (pipeline(file="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
         (composed(dockerfile="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, [None, "Dockerfile.alpine"]),
     ],
@@ -190,6 +192,23 @@ def test_the_values_of_production(tmp_path, names, script, expected):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("programs")
+@pytest.mark.parametrize(
+    ("name", "script"),
+    [
+        ("ops/values-prod.yaml", ""),
+        ("ops/prod.yaml", "cd ops\nhelm upgrade shop ./chart -f all.yaml -f prod.yaml"),
+        ("ops/prod.yaml", "cd ops/chart\nhelm upgrade shop . -f ../all.yaml -f ../prod.yaml"),
+    ],
+)
+def test_values_beside_a_chart_count_without_a_default(tmp_path, name, script):
+    files = {path.replace("chart/", "ops/chart/"): content for path, content in CHART.items()}
+    files |= {"ops/chart/templates/a.yaml": "# {{ .Values.size }}", "deploy.sh": script}
+    (result,) = outcomes(tmp_path, files | dict.fromkeys([name, "ops/all.yaml"], "size: 2"))
+    assert result["manifests"]["variants"]["prod"]["values"] == [*(["ops/all.yaml"] if script else []), name]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
 @pytest.mark.parametrize("place", ["", "dev/chart/"])
 def test_the_place_of_a_chart_does_not_change_its_values(tmp_path, place):
     files = {name.replace("chart/", place): content for name, content in CHART.items()}
@@ -251,6 +270,12 @@ def test_a_password_in_a_variable_needs_no_edit(tmp_path):
     given = {"DB_HOST": "store", "DB_PASSWORD": "Tr0ub4dor", "STRIPE_SECRET": "Corr3ctHorse"}
     asked(tmp_path, [deployment(container={"env": [{"name": name, "value": value} for name, value in given.items()]})])
     assert Application(tmp_path).score()["metadata"]["slipway"]["secrets"] == ["STRIPE_SECRET"]
+
+
+def test_the_password_of_another_image_does_not_replace_a_plain_variable(tmp_path):
+    search = deployment("search", {"image": "acme/search", "env": [{"name": "PASSWORD", "value": "Corr3ctHorse"}]})
+    asked(tmp_path, [deployment(container={"env": [{"name": "PASSWORD", "value": ""}]}), search])
+    assert Application(tmp_path).score()["metadata"]["slipway"]["secrets"] == ["PASSWORD_OF_SEARCH_APP"]
 
 
 def test_a_pod_of_the_manifests_that_migrates_at_its_start_is_a_question(tmp_path):
