@@ -25,6 +25,7 @@ FOLDER = "busy"
 """In a record: the files and folders that replace those of the data."""
 
 SECONDS = 120
+_SECONDS_FOR_ARRIVALS = 10
 _PAUSE_SECONDS = 0.2
 _CHANGED_SINCE_THE_SCAN = (FileNotFoundError, NotADirectoryError, IsADirectoryError)
 
@@ -51,9 +52,12 @@ def if_needed(
     )
     moving = (each for each in listing.read(catch_up.saved) if each.hash == MOVING and not each.folder)
     if not all(map(catch_up.is_left_out, moving)):
-        return catch_up.run(clock, rereads=True)
-    # Files that only arrive, such as uploads, must not make each job read the whole volume.
-    return catch_up.run(clock, rereads=False) if catch_up.has_new_entries() else ""
+        return catch_up.run(clock, SECONDS, rereads=True)
+    # Files that only arrive, such as uploads, leave the saved ones intact. So they must neither fail or delay the job,
+    # nor make the next one read the whole volume.
+    if catch_up.has_new_entries():
+        catch_up.run(clock, _SECONDS_FOR_ARRIVALS, rereads=False)
+    return ""
 
 
 @dataclass
@@ -74,14 +78,14 @@ class _CatchUp:
         pairs = listing.paired(listing.read(self.saved), listing.walk(self.root))
         return any(now and not then and not self.is_left_out(now) for then, now in pairs)
 
-    def run(self, clock: Clock, rereads: bool) -> str:
+    def run(self, clock: Clock, seconds: int, rereads: bool) -> str:
         """Make the copies, and enter them in ``saved``. Return why that failed; empty if it succeeded.
 
         ``rereads``: let the next job distrust restic's snapshot if a copied file still has its state.
         """
         self.copies.mkdir()
         saved_at = self.copies.stat().st_ctime_ns if rereads else 0
-        deadline = clock.monotonic() + SECONDS
+        deadline = clock.monotonic() + seconds
         obstacle = ""
         while not obstacle:
             state_of_root = listing.state_of(self.root)
@@ -92,7 +96,7 @@ class _CatchUp:
                 listing.write(self.saved, self._listed(saved_at))
                 return ""
             elif clock.monotonic() > deadline:
-                obstacle = f"in {SECONDS} seconds, no copy kept up with the changes"
+                obstacle = f"in {seconds} seconds, no copy kept up with the changes"
             else:
                 clock.sleep(_PAUSE_SECONDS)
         remove(self.copies)

@@ -216,3 +216,21 @@ def test_a_user_without_root_restores_into_read_only_folders(tmp_path, monkeypat
         monkeypatch.setattr(os, "unlink", unlink_without_root)
 
     restored_after(tmp_path, change)
+
+
+def test_constant_uploads_fail_no_backup(tmp_path, monkeypatch):
+    writer, record, real = Writer(tmp_path / "volume", random.Random(1)), tmp_path / "record", os.pread
+    record.mkdir()
+    listing.write(record / listing.FILE, listing.hashed(writer.root))
+    before = content_of(record)
+    writer.create()
+
+    def read(*arguments):
+        for earlier in writer.root.glob("upload-*"):
+            earlier.unlink()
+        (writer.root / f"upload-{next(writer.names)}").touch()
+        return real(*arguments)
+
+    monkeypatch.setattr(os, "pread", read)
+    assert caught_up(record, writer) == ""
+    assert content_of(record) == before
