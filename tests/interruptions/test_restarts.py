@@ -110,20 +110,26 @@ def without_backups(world: World) -> Iterator[None]:
 
 @pytest.mark.parametrize("started", [False, True], ids=["stopped", "started by hand"])
 def test_the_status_brings_the_environment_back_or_names_the_run(started: bool, world: World) -> None:
-    """PostgreSQL starts only after a run has mounted the backup store again."""
-    before = until(world.visits, 60, "the service answers")
+    """After a power failure, status.yml either repairs the environment or says to run site.yml, which repairs it.
+
+    The nodes lose their mount of the backup storage, and PostgreSQL waits for it. If they are still stopped, the status
+    must advise site.yml. If a person has ``started`` them, it may also mount the storage itself.
+    Either way no visit is lost, and a further run changes nothing.
+    """
+    visits_before = until(world.visits, 60, "the service answers")
     world.podman("kill", *REGISTRIES, *NODES)
     if started:
         world.podman("start", *REGISTRIES, *NODES)
         until(lambda: world.kubectl("get", "--raw=/readyz"), 120, "the API answers", despite=(subprocess.SubprocessError,))
     shown, nodes = " ".join(world.succeed("playbooks/status.yml").split()), ", ".join(NODES)
+    # The two messages: "... the backup store, which these nodes lack: ..." and "these nodes are stopped: ...".
     advice = f"lack: {nodes}. To mount it" if started else f"stopped: {nodes}. To start them"
     if f"{advice}, run: ansible-playbook site.yml -i " in shown:
         world.succeed("site.yml")
-    else:  # the status has mounted the store, to read it
+    else:  # no advice: the status has mounted the storage in order to read it, which needs running nodes
         assert started, shown
         until(lambda: world.visits() and world.is_whole(), 240, "everything is ready without another command")
-    assert (world.visits() or 0) >= before
+    assert (world.visits() or 0) >= visits_before
     again = world.succeed("site.yml")
     assert re.search(r"changed=0 .* failed=0", again), again
     world.succeed("playbooks/verify.yml")

@@ -1,6 +1,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check which certificates certificates.yml treats as ours, and as correctly served."""
+"""Check which certificates playbooks/certificates.yml lists and renews.
+
+The tests on AWS run the playbook against stand-ins: a simulated AWS, a Kubernetes API (``KubeApi``) and a TLS server
+for the gateway. ``Zoo`` runs that server and issues certificates; ``Lists`` holds the answers of RDS.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +35,10 @@ from support.tls_zoo import Zoo, context, tls
 from support.tree import CHECKOUT, load_yaml
 
 
-def render(name: str, **known: Any) -> Any:
+def render(expression: str, **known: Any) -> Any:
+    """Evaluate a Jinja expression with the playbook's variables and the ``known`` ones."""
     variables = trusted(load_yaml(CHECKOUT / "playbooks/vars/certificates.yml")) | {"slipway_state_dir": "/state"} | known
-    return Templar(DataLoader(), variables=variables).template(trust_as_template("{{ " + name + " }}"))
+    return Templar(DataLoader(), variables=variables).template(trust_as_template("{{ " + expression + " }}"))
 
 
 # --- on AWS: the playbook, from its first look to what it says and does
@@ -45,6 +50,7 @@ HOST = "shop.example.com"
 
 @pytest.mark.parametrize(("registry", "postgres", "renewed"), [("local", "local", True), ("existing", "local", True), ("ecr", "rds", False)])
 def test_what_our_authority_signed_is_renewed_whoever_runs_the_rest(registry: str, postgres: str, renewed: bool) -> None:
+    """The task that renews certificates of the local CA runs if a local server has one, even if it is the only one."""
     [task] = [each for each in load_yaml(CHECKOUT / "playbooks/tasks/operations/renew.yml") if "slipway.platform.local_ca" in each]
     assert render(task["when"], registry_provider=registry, postgres_provider=postgres) is renewed
 
@@ -69,10 +75,11 @@ class Environment:
         self.kubeconfig.write_text(json.dumps(known))
 
     def issue(self, name: str, begins: datetime, days: int) -> Issued:
+        """Return a certificate for ``name`` that expires ``days`` after ``begins``."""
         return self.zoo.leaf(name, begins=begins - DAY, ends=begins + days * DAY)
 
     def renewed(self) -> Issued:
-        """The one for a partner, as its owner has it by now."""
+        """Issue a successor to the imported certificate, as its owner would, and write partner.crt and partner.key."""
         new = self.issue("partner.example.com", datetime.now(UTC).replace(microsecond=0), 90)
         (self.state / "partner.crt").write_bytes(new.pem)
         (self.state / "partner.key").touch(0o600)
@@ -80,7 +87,7 @@ class Environment:
         return new
 
     def run(self, **more: Any) -> tuple[int, str, dict[str, Any]]:
-        """Status, output, and the report by name of each certificate."""
+        """Run the playbook with ``more`` variables. Return its exit status, output, and report rows by certificate."""
         results = {
             "ingress_result": variable("ingress", "__ingress_results.aws | combine(__ingress_result_of_all)", **self.ingress()),
             "postgres_result": {"certificates": variable("postgres", "__postgres_result_of.rds.certificates")},
@@ -104,6 +111,7 @@ class Environment:
         return done.returncode, done.stdout, {row["name"]: row for row in json.loads(report.read_text())["certificates"]}
 
     def ingress(self) -> dict[str, Any]:
+        """Return the inputs and registered values from which the role ingress derives its result."""
         return {
             "ingress_provider": "aws",
             "ingress_hostnames": [HOST],
@@ -115,6 +123,7 @@ class Environment:
 
 @pytest.fixture
 def environment(tmp_path: Path) -> Iterator[Environment]:
+    """Start the stand-ins, and have ACM issue a certificate for HOST that a load balancer uses."""
     lists = Lists()
     with aws.running(backends={"rds": lists.backend("rds", "DescribeCertificates", "DescribeDBInstances")}) as simulated, kube_api.running() as kube:
         zone = simulated.client("route53").create_hosted_zone(Name="example.com", CallerReference="1")["HostedZone"]["Id"]
@@ -128,7 +137,14 @@ def environment(tmp_path: Path) -> Iterator[Environment]:
 
 
 def test_what_an_environment_on_aws_has(environment: Environment) -> None:
+    """A plain run lists every certificate as ok, writes nothing to AWS, and asks for each list once."""
     status, shown, rows = environment.run()
+    # The expected names, without ports and ACM's ids:
+    #   HOST                             the certificate that the gateway serves
+    #   acm ...                          the certificate that ACM issued, and the imported one
+    #   rds ...                          the database's certificate
+    #   test kubeconfig cluster test     the CA in the kubeconfig, whose context and cluster are both called "test"
+    #   prod kubeconfig cluster test     the same CA, found again as a file in the state folder "prod"
     assert (status, {re.sub(r":\d+.*| [0-9a-f-]{36}", "", name) for name in rows}) == (
         0,
         {HOST, f"acm {HOST}", "acm partner.example.com", "rds slipway-prod", "test kubeconfig cluster test", "prod kubeconfig cluster test"},
@@ -139,6 +155,7 @@ def test_what_an_environment_on_aws_has(environment: Environment) -> None:
 
 
 def test_renewal_on_aws_says_what_renews_itself_and_imports_the_rest(environment: Environment) -> None:
+    """ACM renews its own certificate, so the only write imports the partner's new one. Its key is never shown."""
     new = environment.renewed()
     files = {"certificate_file": str(environment.state / "partner.crt"), "key_file": str(environment.state / "partner.key")}
     _, shown, rows = environment.run(renew=True, certificates_acm=[{"arn": environment.partner, **files}])

@@ -20,10 +20,13 @@ _OF_FLAGGER = (SERVICE, HTTP_ROUTE)
 
 
 def once(puller: Puller) -> list[Object]:
-    """Return the objects of argocd.yaml.
+    """Return the objects of argocd.yaml, which a person applies once to point Argo CD at the repository.
 
-    The services' Application keeps the name of the one that has applied everything. It prunes nothing of the other's,
-    because Argo CD ignores live objects that the project forbids (CompareAppState in controller/state.go).
+    In a team's own project, one Application applies everything. Otherwise there are two: ``<name>-namespace`` applies
+    the administrators' folder, and ``<name>`` the services, within a project that limits it to their namespace.
+
+    If ``<name>`` applied everything before the split, it still does not prune the administrators' objects:
+    Argo CD ignores live objects that the project forbids (CompareAppState in controller/state.go).
     """
     if not puller.repository:
         advice = "add -e repository=<URL>, or set slipway_tree.repository in the inventory"

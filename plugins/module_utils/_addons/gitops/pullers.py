@@ -31,7 +31,19 @@ KEPT_BY_FLUX = {"kustomize.toolkit.fluxcd.io/prune": "disabled"}
 
 @dataclass(frozen=True)
 class Puller:
-    """The controller that pulls the tree. ``folder``: that of the environment in the repository; ``source``: Flux's GitRepository."""
+    """The controller that pulls the GitOps repository, with its settings from ``slipway_tree``.
+
+    ``controller``: ``flux``, ``argocd``, or "" if the inventory names none.
+    ``environment``, ``folder``: the environment's name, and its folder in the repository.
+    ``target``: the namespace of the services.
+    ``namespace``: that of the controller's own objects, if the inventory names one; see ``home``.
+    ``repository``, ``revision``: the address without a login, and the branch, tag or commit to pull.
+    ``source``: the name of Flux's GitRepository.
+    ``project``: the project in Argo CD. With ``default``, the services get a project of their own.
+    ``rollouts``: ``flagger`` if Flagger carries out the rollouts, else "".
+    ``install``: Slipway installs Flux, and points it at the repository.
+    ``login_files``: the files with Flux's login to the repository, by the keys of its Secret.
+    """
 
     controller: str
     environment: str

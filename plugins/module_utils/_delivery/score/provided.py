@@ -1,6 +1,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Resources that the inventory provides for the whole environment (``slipway_resources``): databases, queues and services that exist already."""
+"""Resources that the inventory provides (``slipway_resources``): databases, queues and services that exist already.
+
+From the neighbouring files: ``TYPES`` has the types that a score.yaml may ask for. ``CALLS`` names those by which a
+service calls another: ``service`` and ``service-port``. ``outside`` handles addresses outside the cluster.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.w
 DEFAULT_CLASS = "default"
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,62}")
 _KEPT = sorted(name for name, kind in TYPES.items() if not kind.binding and name not in CALLS)
-"""Types that only the platform itself can provide."""
+"""Types that only the platform itself can provide, such as ``route`` and ``volume``.
+
+The inventory may provide the others: calls, and types with a ``binding``, whose values reach a pod in a Secret.
+"""
 _PORTS = {"http": 80, "https": 443}
 
 
@@ -97,7 +104,11 @@ def _faults(item: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _secret_faults(secrets: Mapping[str, str]) -> Iterator[str]:
-    """The name of a secret becomes the value of a label, and that of its output the end of the name of a Secret."""
+    """Yield the names that Kubernetes would refuse, and outputs that would share a Secret.
+
+    A secret's name becomes the value of a label, and an output's name ends the name of a Secret.
+    ``label_value`` and ``object_name`` check such a text: they return its fault, or None if it is valid.
+    """
     first: dict[str, str] = {}
     for output, name in secrets.items():
         if fault := label_value(name):
@@ -134,15 +145,19 @@ def find(items: Sequence[Provided], workload: Workload, resource: Resource) -> P
 
 
 def hidden(document: Document, items: Sequence[Provided]) -> Document:
-    """Return the document without the types of the resources that these items provide, since the rules of a type are for those that the platform creates."""
+    """Return a copy of a score.yaml for validation, in which the resources that ``items`` provide have no known type.
+
+    The rules of a type, such as its params, hold only for resources that the platform creates. So ``postgres`` becomes
+    ``postgres of the inventory``, which is not in ``TYPES``, and the checks skip it. Calls keep their type.
+    """
     resources = document.data.get("resources", {})
     service = document.data["metadata"]["name"]
-    found = {
+    renamed = {
         name: {**value, "type": f"{value['type']} of the inventory"}
         for name, value in resources.items()
         if value["type"] not in CALLS and _closest(items, value["type"], value.get("class"), value.get("id") or f"{service}.{name}")
     }
-    return replace(document, data={**document.data, "resources": {**resources, **found}}) if found else document
+    return replace(document, data={**document.data, "resources": {**resources, **renamed}}) if renamed else document
 
 
 def _closest(items: Sequence[Provided], kind: str, resource_class: str | None, name: str) -> Provided | None:

@@ -37,7 +37,23 @@ _BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVE
 
 @dataclass(frozen=True)
 class Run:
-    """The work of a playbook, as it describes it to the first check. The lookup first_check explains each field."""
+    """The work of a playbook, as it describes it to the first check (the step ``preflight``).
+
+    ``roles``: the roles of site.yml that run.
+    ``later_roles``: roles that run only after the gates of a promotion.
+    ``further_roles``: roles that run on an existing environment; only their inputs are validated.
+    ``needs``: results of earlier runs, such as ``cluster_result``, besides those that ``roles`` need.
+    ``prerequisites``: groups of settings that name something which must exist already (prerequisites.py).
+    ``versions``: further variables that hold a version, which YAML must not have read as a number.
+    ``names_unused``: warn of prerequisites that only a later run uses.
+    ``refuses_questions``: open questions in a score.yaml stop the run, if the environment has a policy.
+    ``on_nodes``: the run works on the containers of an embedded cluster, even without the role kind.
+    ``mounts_backups``: the role backup mounts its storage into the nodes of an embedded cluster.
+    ``may_take_over``: the run may take the Lease from another run.
+    ``offline``: the run must do without the AWS account.
+    ``checks``: the run is in check mode.
+    ``builds_elsewhere``: another job builds the services' images (``image_order_dir`` or ``image_built_dir``).
+    """
 
     roles: Sequence[str] = ()
     later_roles: Sequence[str] = ()
@@ -92,12 +108,15 @@ class Run:
         return "cluster_result" in self.needs or any("cluster" in TAKES[role] for role in self.roles)
 
     def absent(self, settings: Settings, results: Results) -> list[str]:
-        """Return the needed results that neither an earlier run stored nor this run creates."""
+        """Return the needed results, such as ``registry_result``, that are neither stored nor created by this run."""
         if settings.state_is_forbidden:
-            return []
-        taken = [*self.needs, *(f"{role}_result" for asked in self.roles for role in TAKES[asked])]
-        made = {f"{role}_result" for role in self.roles} | {"existing_result"}
-        made -= set(BORROWED if settings.slipway_guest_of else ())
-        made |= {"image_result"} if "release" in results else set()  # the images of an environment that builds none were promoted
-        names = {name.replace("cluster_result", f"{settings.cluster_provider}_result") for name in taken}
-        return sorted(name for name in names - made if name.removesuffix("_result") not in results)
+            return []  # this user can't read the stored results, so nothing is known to be missing
+        needed = [*self.needs, *(f"{role}_result" for asked in self.roles for role in TAKES[asked])]
+        # An existing cluster has no role, so its result is never missing.
+        created = {f"{role}_result" for role in self.roles} | {"existing_result"}
+        # A guest shares the cluster and registry of another environment. Only that host creates their results.
+        created -= set(BORROWED if settings.slipway_guest_of else ())
+        # An environment may have a release without a build: its images were promoted.
+        created |= {"image_result"} if "release" in results else set()
+        names = {name.replace("cluster_result", f"{settings.cluster_provider}_result") for name in needed}
+        return sorted(name for name in names - created if name.removesuffix("_result") not in results)

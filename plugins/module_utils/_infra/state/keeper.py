@@ -1,6 +1,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renew the Lease beside a run, tell the run's fence about it, and give the Lease back when the run ends."""
+"""Renew the environment's Lease in a background process, and give it back when the run ends.
+
+The fence (``_base/fence.py``) stops the requests of a run that no longer holds the Lease. It learns that from a file,
+to which the keeper writes ``News`` after each attempt: the time of the last renewal, who has the Lease if it is
+``lost``, and the ``trouble`` if the attempt failed.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +30,10 @@ _DESCRIPTORS = 1024  # a run has a few dozen
 
 
 class Keeper:
-    """``reach`` connects anew: a run may renew the credentials, or create the cluster again."""
+    """Keeps the Lease of one run.
+
+    ``reach`` connects anew after a failed attempt: the run may have renewed the credentials, or replaced the cluster.
+    """
 
     def __init__(self, lease: Lease, reach: Callable[[], Lease], run: Run, fence: Fence) -> None:
         self._lease, self._reach, self._run, self._fence = lease, reach, run, fence
@@ -35,15 +43,18 @@ class Keeper:
 
     def renew(self) -> bool:
         """Renew the Lease once. Return False if it is lost."""
-        asked = News(self._clock.monotonic(), self._clock.now().timestamp())
+        renewed = News(self._clock.monotonic(), self._clock.now().timestamp())
         try:
             self._lease = self._reach() if self._news.trouble else self._lease
             seen = self._read()
+            # The Lease is missing if somebody deleted it, or if the cluster is new. The cluster's identity tells which.
             cluster = self._cluster if seen else self._identify()
             if holder(seen) != self._run.identity and cluster == self._cluster:
+                # The same cluster, and the Lease is no longer ours: it was taken, freed or deleted.
                 self._news = replace(self._news, lost=describe(seen))
             elif self._lease.write(seen, self._run):
-                self._news, self._cluster = asked, cluster
+                # We have renewed our Lease, or created it in the new cluster.
+                self._news, self._cluster = renewed, cluster
         except SlipwayError as error:
             self._news = replace(self._news, trouble=error.message)
         self._fence.tell(self._news)
@@ -76,7 +87,7 @@ class Keeper:
         return self._lease.read()
 
     def _identify(self) -> str:
-        """Return a value that only a new cluster changes. It has no Lease, though nobody took ours."""
+        """Return the cluster's identity: the UID of the Lease's namespace, or "" if that does not exist."""
         found = self._lease.client.get(NAMESPACE, None, self._lease.namespace)
         return str(found["metadata"]["uid"]) if found else ""
 

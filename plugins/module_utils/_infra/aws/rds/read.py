@@ -45,29 +45,31 @@ def instances(aws: Aws) -> list[dict[str, Any]]:
 
 
 def read(aws: Aws, request: Request) -> InstanceResources:
-    looks = (
+    """Read the instance and its groups. Refuse to change those of another owner, and leave them out of a deletion."""
+    readers = (
         lambda: instance(aws, request.name),
         lambda: _subnet_group(aws, request.name),
         lambda: aws.listed("rds", "describe_db_parameter_groups", "DBParameterGroups"),
     )
-    there, subnets, groups = aws.together(lambda look: look(), looks)
-    own = re.compile(re.escape(request.name) + r"-postgres\d+")
-    ours = {each["DBParameterGroupName"]: each for each in groups if own.fullmatch(each["DBParameterGroupName"])}
+    existing, subnets, groups = aws.together(lambda reader: reader(), readers)  # in parallel
+    # The instance gets a parameter group for each major version, such as <name>-postgres17.
+    own_name = re.compile(re.escape(request.name) + r"-postgres\d+")
+    ours = {each["DBParameterGroupName"]: each for each in groups if own_name.fullmatch(each["DBParameterGroupName"])}
     group = ours.get(request.parameter_group) if request.present else None
-    names: Any = lambda item, key: _tags(aws, item[key]) if item and request.present else {}  # noqa: E731
+    tags_of: Any = lambda item, arn_key: _tags(aws, item[arn_key]) if item and request.present else {}  # noqa: E731
     found = InstanceResources(
-        instance=there,
+        instance=existing,
         subnet_group=subnets,
-        subnet_group_tags=names(subnets, "DBSubnetGroupArn"),
+        subnet_group_tags=tags_of(subnets, "DBSubnetGroupArn"),
         parameter_group=group,
-        parameter_group_tags=names(group, "DBParameterGroupArn"),
+        parameter_group_tags=tags_of(group, "DBParameterGroupArn"),
         parameters=_parameters(aws, request) if group else {},
         groups=tuple(sorted(ours)),
         others=() if request.present else tuple(each for each in instances(aws) if each["DBInstanceIdentifier"] != request.name),
     )
     if not request.present:
         return _without_foreign(aws, request, found, ours.values()) if request.owner.only_own else found
-    resources = [as_resource(there)] if there else []
+    resources = [as_resource(existing)] if existing else []
     if subnets:
         arn = subnets["DBSubnetGroupArn"]
         resources.append(Resource(kinds.SUBNET_GROUP, request.name, arn, found.subnet_group_tags))
@@ -99,15 +101,19 @@ def _without_foreign(
     found: InstanceResources,
     parameter_groups: Iterable[Mapping[str, Any]],
 ) -> InstanceResources:
-    """Return only what a deletion may take. Temporary copies are known by their subnet group, so it must be ours."""
-    spare = partial(request.owner.guard, aws, deleting=True)
-    if found.instance and spare([as_resource(found.instance)]):
+    """Return ``found`` without the foreign resources, which a deletion must leave: those of another owner.
+
+    A deletion also removes temporary copies: instances that Slipway restored from a backup beside the live one.
+    It finds them in ``others`` by name and subnet group. So the instances of a foreign subnet group leave ``others``.
+    """
+    foreign_names = partial(request.owner.guard, aws, deleting=True)
+    if found.instance and foreign_names([as_resource(found.instance)]):
         found = replace(found, instance=None, others=(*found.others, found.instance))
-    if found.subnet_group and spare([subnets_as_resource(aws, found.subnet_group)]):
+    if found.subnet_group and foreign_names([subnets_as_resource(aws, found.subnet_group)]):
         outside = tuple(other for other in found.others if fields.subnet_group(other) != request.name)
         found = replace(found, subnet_group=None, others=outside)
-    spared = spare([parameters_as_resource(aws, group) for group in parameter_groups])
-    return replace(found, groups=tuple(name for name in found.groups if name not in spared))
+    foreign_groups = foreign_names([parameters_as_resource(aws, group) for group in parameter_groups])
+    return replace(found, groups=tuple(name for name in found.groups if name not in foreign_groups))
 
 
 def _subnet_group(aws: Aws, name: str) -> dict[str, Any] | None:
