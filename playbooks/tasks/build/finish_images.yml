@@ -1,7 +1,11 @@
 ---
-# Ends the build stage of site.yml. slipway.kept.all means that all services are promoted ones, so none was built.
-# vars/site.yml sets __site_stages, vars.yml sets __slipway_scope, state/deployed.yml sets __slipway_deployed, and
-# state/read_results.yml sets __slipway_returned.
+# Ends the build stage of site.yml. It reads:
+#   slipway.kept.all     true if all services stay at their promoted versions, so that none was built
+#   __slipway_deployed   the services that stay, with `notes` about them for the user (state/deployed.yml)
+#   __slipway_returned   in `results`, each role's result as the last run stored it (state/read_results.yml)
+#   __slipway_scope      the promotion settings, by which deployed_admit decides what may be released (vars.yml)
+#   __site_stages        the stages of this run: some of build, provision and deploy (vars/site.yml)
+# checkout, tag and deploy_service are options of the command line; the top of site.yml explains them.
 - name: Show the promoted services, which are not built
   ansible.builtin.debug:
     msg: "{{ __slipway_deployed.notes }}"
@@ -10,6 +14,7 @@
   vars:
     __slipway_heading: The promoted services, which are not built
 
+# An environment that gets promotions takes images from the checkout only with a signed bypass.
 - name: Check the bypass for the checkout before anything is provisioned
   slipway.platform.deployed_admit:
     store: "{{ slipway.store }}"

@@ -1,6 +1,12 @@
 ---
-# Finalize a play that changes secrets, records or a release. The caller may set __save_point, or __save_before.
-# A failure stops the run, unless the cluster pulls its state and may be out of reach, or __save_required is false.
+# Ends a play that changes secrets, records or a release: saves them, unless the backups have them already.
+# The caller may set:
+#   __save_point      the name of a restore point; the state is then saved under it, even if nothing has changed
+#   __save_before     `teardown`, to save the data of all backup targets, too
+#   __save_required   whether a failure stops the run, or only warns. By default it stops the run, except with GitOps
+#                     (slipway.tree), where the cluster may be out of reach.
+# slipway.home names the cluster with the state. The lookup `site` gives the backup settings and the roles' results.
+# slipway.backups is empty if backups are off. slipway_reads is true in a play that changes nothing.
 - name: Save the secrets, records and images to the backups
   slipway.platform.backup_state:
     site: "{{ lookup('slipway.platform.site') }}"

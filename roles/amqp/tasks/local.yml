@@ -10,6 +10,7 @@
       aws_profile: "{{ amqp_registry.aws_profile | default(omit) }}"
   register: __amqp_image
 
+# A binding is the Secret with a server's address and login. `users` has the files that give the server that login.
 - name: Ensure the servers run, each with a binding
   slipway.platform.resource_server:
     kubeconfig: "{{ amqp_kubeconfig }}"

@@ -2,6 +2,8 @@
 - name: Ensure the servers of this provider
   ansible.builtin.import_tasks: local.yml
 
+# `kept` lists services that no longer ask for their server, but keep it for a release.
+# `dispensable` gives the reason why a volume needs no backup.
 - name: Return the role's result
   ansible.builtin.set_fact:
     amqp_result:

@@ -1,4 +1,5 @@
 ---
+# backup_files is true if a backup target needs restic in a pod. Otherwise the role removes its CronJobs.
 - name: Ensure the image of the CronJobs
   ansible.builtin.include_tasks: image.yml
   when: backup_files and not backup_image

@@ -3,6 +3,7 @@
   ansible.builtin.include_tasks: bucket.yml
   when: (backup_settings.settings.store | default({}, true)).bucket is defined
 
+# `history` is the backup chain to which the cluster writes from now on. If it is empty, the cluster keeps its own.
 - name: Ensure the backup storage
   slipway.platform.backup_store:
     backups: "{{ backup_settings }}"

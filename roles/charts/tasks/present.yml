@@ -24,14 +24,17 @@
   register: __charts_before
 
 # Before the charts, so that a later run also knows those of an interrupted one.
+# __charts_claimed has the releases that are ours already, and those that this run is about to install.
 - name: Ensure the namespace and the list of charts
   ansible.builtin.include_tasks: list.yml
   vars:
     __charts_listed: "{{ __charts_claimed }}"
 
+# __charts_reached is false only in check mode, if the cluster or Helm does not exist yet.
 - name: Ensure the releases
   when: __charts_reached
   block:
+    # __charts_asked has the wanted charts, except those that Flux pulls or whose program somebody else has installed.
     - name: Install or upgrade the charts
       kubernetes.core.helm:
         binary_path: "{{ __charts_helm }}"
@@ -49,6 +52,8 @@
       loop_control:
         label: "{{ item.name }}"
 
+    # __charts_left has our charts that are no longer wanted, except shared ones, which the whole cluster may use. Those
+    # that this task finds become __charts_kept, and are not removed.
     - name: Find the charts that releases still call
       slipway.platform.release_needs_info:
         kubeconfig: "{{ charts_kubeconfig }}"
@@ -84,6 +89,7 @@
         __charts_listed: "{{ __charts_after.ours }}"
       when: not ansible_check_mode and __charts_after.ours != __charts_claimed
 
+# __charts_unasked has all our charts that are no longer wanted. Without __charts_left, the shared ones remain.
 - name: Name the shared charts that stay
   ansible.builtin.debug:
     msg: "{{ item }} stays, because others in the cluster may use it; if none does, run `{{ __charts_before.removal[item] | join(' && ') }}`"

@@ -50,6 +50,7 @@
   vars: {__slipway_deletes: true}
 
 # AWS deletes the network interfaces of load balancers some minutes after the load balancers.
+# Until then, the task fails with these interfaces in `holders`, and is repeated.
 - name: Remove the network
   slipway.platform.vpc:
     name: "{{ eks_name }}"

@@ -1,4 +1,6 @@
 ---
+# __eks_entries has those of eks_access, and one that makes the caller an administrator. `purge` deletes all others,
+# except those that EKS has created.
 - name: Ensure the access entries
   slipway.platform.eks_access_entry:
     cluster: "{{ eks_name }}"

@@ -1,4 +1,5 @@
 ---
+# absent.yml includes this file, too: with eks_state absent, the task removes the groups.
 - name: Ensure the security groups in the existing network
   slipway.platform.existing_vpc:
     name: "{{ eks_name }}"

@@ -11,6 +11,7 @@
   when: eks_nodes == 'managed'
   register: __eks_groups
 
+# __eks_has_own_pool is true for Auto Mode with eks_tag_nodes.
 - name: Ensure the pool of nodes with tags
   ansible.builtin.include_tasks: pool.yml
   when: __eks_has_own_pool
@@ -25,6 +26,7 @@
     timeout: "{{ eks_timeout }}"
     only_own: true
 
+# __eks_late_nodegroups has the groups whose version differs from the cluster's, unless the inventory sets theirs.
 - name: Upgrade the node groups to the cluster's version
   slipway.platform.eks_nodegroup:
     cluster: "{{ eks_name }}"

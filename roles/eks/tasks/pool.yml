@@ -9,6 +9,7 @@
     tags: "{{ __eks_tags }}"
 
 # EKS may install these kinds some seconds after the cluster is active.
+# Until then, the task fails with `not_served`, and is repeated.
 - name: Apply the class and the pool of the nodes
   slipway.platform.k8s_apply:
     kubeconfig: "{{ eks_kubeconfig }}"

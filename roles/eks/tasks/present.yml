@@ -7,6 +7,7 @@
   ansible.builtin.include_tasks: existing.yml
   when: eks_cluster == 'existing'
 
+# `purge` deletes the namespace's other associations, but only those that have the tags in `marks`.
 - name: Assign their IAM roles to the services
   slipway.platform.eks_pod_identity_association:
     cluster: "{{ eks_name }}"
@@ -18,6 +19,8 @@
     only_own: true
   when: eks_pod_roles | length > 0
 
+# Either include above registers __eks_cluster and __eks_vpc. __eks_parts has the values that depend on whether the
+# cluster is Slipway's own.
 - name: Return the role's result
   ansible.builtin.set_fact:
     eks_result:

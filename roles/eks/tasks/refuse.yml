@@ -1,5 +1,6 @@
 ---
 # Report mistakes in the inventory before creating the cluster, which takes 15 minutes. For an existing cluster, the modules report them anyway.
+# These tasks run the modules in check mode. `(known after apply)` stands for an id that does not exist yet.
 - name: Check the cluster settings
   slipway.platform.eks_cluster:
     name: "{{ eks_name }}"

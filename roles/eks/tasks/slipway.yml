@@ -8,6 +8,7 @@
   when: eks_kubeconfig is not exists
 
 # The next tasks take the policies of Auto Mode from the cluster's roles.
+# So this task asks first, in check mode. `(known after apply)` stands for ids that later tasks provide.
 - name: Check that node groups do not replace Auto Mode by accident
   slipway.platform.eks_cluster:
     name: "{{ eks_name }}"

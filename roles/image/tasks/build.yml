@@ -1,4 +1,5 @@
 ---
+# Slipway's own bases for Python, unless the caller gives bases or no service uses BUILD_BASE or RUNTIME_BASE.
 - name: Ensure the base images
   slipway.platform.debian_image:
     images: "{{ __image_bases_of_python }}"
@@ -10,6 +11,8 @@
     - image_bases | length == 0
     - query('slipway.platform.used_bases', 'BUILD_BASE', 'RUNTIME_BASE', services=image_services) | length > 0
 
+# __image_sources is image_services without the key `tests`. With order_dir, the task builds nothing: it writes an order
+# for the images to that folder.
 - name: Build an image of every service
   slipway.platform.image_build:
     services: "{{ __image_sources }}"

@@ -1,4 +1,6 @@
 ---
+# build.yml registers __image_built: `to_sign` has the images that may be signed, and `unsigned` the services whose
+# image may not.
 - name: Check the sources that have no commit
   ansible.builtin.include_tasks: uncommitted.yml
   when: __image_built.unsigned | length > 0

@@ -5,6 +5,7 @@
     fail_msg: "ingress_provider is openshift: the router belongs to the cluster, so the role can't remove it; leave out ingress_state"
     quiet: true
 
+# Check mode deletes nothing, but returns the `addresses` that the tasks for DNS need, also in dns/absent.yml.
 - name: Read the gateway's load balancers
   slipway.platform.k8s_absent:
     kubeconfig: "{{ ingress_kubeconfig }}"
@@ -15,6 +16,7 @@
   when: ingress_kubeconfig | length > 0
 
 # First, since the address of a deleted load balancer may go to another AWS customer.
+# `keep: [record elsewhere]` spares the records of these names that lead to another target.
 - name: Remove the DNS records of the load balancers
   slipway.platform.aws_sweep:
     aliases:

@@ -27,6 +27,7 @@
       changed_when: false # the order below reports the change
       register: __ingress_plan
 
+    # __ingress_answers is true if the gateway answers the CA's HTTP-01 challenges, through a temporary pod.
     - name: Start the ACME responder
       ansible.builtin.include_tasks: responder.yml
       when:
@@ -38,6 +39,7 @@
       slipway.platform.acme_certificate:
       register: __ingress_acme
   always:
+    # An empty set deletes the objects that responder.yml has applied under this name.
     - name: Remove the ACME responder
       slipway.platform.k8s_apply:
         kubeconfig: "{{ ingress_kubeconfig }}"

@@ -8,6 +8,7 @@
   loop_control:
     label: "{{ item.name }}"
 
+# __ingress_aws is ingress_aws with its defaults.
 - name: Ensure the ACM certificate
   slipway.platform.acm_certificate:
     hostnames: "{{ __ingress_hostnames }}"
@@ -20,6 +21,7 @@
 
 # The class belongs to the cluster: all environments that share the cluster apply the same definition.
 # On a new cluster, EKS may install the kinds of the Gateway API and of its own settings some seconds after the cluster is active.
+# Until then, this task and the next fail with `not_served`, and are repeated.
 - name: Ensure the gateway class
   slipway.platform.k8s_apply:
     kubeconfig: "{{ ingress_kubeconfig }}"

@@ -1,4 +1,6 @@
 ---
+# __ingress_files names the team's certificate files, or else the stored ones. It is evaluated at each use, so when
+# acme.yml includes this file again, the ordered certificate replaces the placeholder.
 - name: Apply the gateway
   slipway.platform.k8s_apply:
     kubeconfig: "{{ ingress_kubeconfig }}"

@@ -41,6 +41,7 @@
   register: __ingress_image
   when: __ingress_traefik.program | length > 0 and not (ansible_check_mode and __ingress_traefik is changed)
 
+# __ingress_access_objects is rendered anew for each namespace, since its template reads the loop's variable.
 - name: Allow the gateway to read namespaces with routes
   slipway.platform.k8s_apply:
     kubeconfig: "{{ ingress_kubeconfig }}"

@@ -1,4 +1,5 @@
 ---
+# __ingress_hostnames is ingress_hostnames plus the names that this task finds.
 - name: Find the host names that releases still need
   slipway.platform.release_needs_info:
     kubeconfig: "{{ ingress_kubeconfig }}"
@@ -33,6 +34,7 @@
   ansible.builtin.include_tasks: acme.yml
   when: ingress_state == 'present' and ingress_provider == 'local' and ingress_issuer == 'acme'
 
+# __ingress_dns_on_now_or_before is true if external-dns manages the records now, or did in the last run.
 - name: Ensure the DNS
   ansible.builtin.include_tasks: dns/main.yml
   when: ingress_state == 'present' and (ingress_provider == 'aws' or __ingress_dns_on_now_or_before)
@@ -49,6 +51,7 @@
   ansible.builtin.include_tasks: login.yml
   when: ingress_state == 'present' and ingress_login | length > 0
 
+# The keys of all providers, then those of this provider (both in vars/main.yml), then the facts that the run found.
 - name: Return the role's result
   ansible.builtin.set_fact:
     ingress_result: >-

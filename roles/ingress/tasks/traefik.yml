@@ -1,4 +1,6 @@
 ---
+# Copies upstream's image to the registry in __ingress_destination; if the caller sets {}, nothing is copied.
+# If the result has a `program`, the caller must build the image from that binary instead.
 - name: Ensure a current Traefik
   slipway.platform.gateway_image:
     image: "{{ ingress_image }}"

@@ -5,6 +5,7 @@
 - name: Ensure the cluster
   ansible.builtin.import_tasks: cluster.yml
 
+# image_failed is true if a new cluster did not come up and another image can follow. Its nodes are then gone.
 - name: Replace a node image that failed
   ansible.builtin.include_tasks: fallback.yml
   when: __kind_cluster.image_failed

@@ -1,4 +1,5 @@
 ---
+# module_defaults only serves to pass the options from a variable, which prefetch.yml shares.
 - name: Ensure the node image is built
   slipway.platform.kind_node_image:
   module_defaults:

@@ -1,5 +1,7 @@
 ---
-# The claims stay, so that the data is there when observability is switched on again, and so does the password in the store.
+# Both tasks delete by applying an empty set: the modules remove the members of a set that are no longer listed.
+# __slipway_deletes only tells the run's report that a task deletes.
+# The volumes' claims stay, and so does the password in the secret store, in case observability is switched on again.
 - name: Remove the programs
   slipway.platform.k8s_apply:
     kubeconfig: "{{ observability_kubeconfig }}"

@@ -1,4 +1,5 @@
 ---
+# The templates read the result: the storage class of each program with a volume (`stores`), and a node selector.
 - name: Check that the cluster can take the programs
   slipway.platform.observability_cluster_info:
     kubeconfig: "{{ observability_kubeconfig }}"

@@ -1,4 +1,5 @@
 ---
+# __observability_on is true unless the profile is off. observability_earlier is the result of the role's last run.
 - name: Stop if the gateway does not serve the host name of the monitoring UI
   ansible.builtin.fail:
     msg: the gateway has no certificate for {{ observability_hostname }} yet; run both roles once, with `site.yml --tags ingress,observability`
@@ -27,6 +28,7 @@
   when: not __observability_on and observability_provider == 'aws'
 
 # Remove the parts of earlier settings last, so that the environment is never without alerts. The claims stay.
+# Without definitions the set is empty, so the module deletes its objects.
 - name: Remove the programs that an earlier provider or namespace left
   slipway.platform.k8s_apply:
     kubeconfig: "{{ observability_kubeconfig }}"

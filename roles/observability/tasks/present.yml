@@ -1,4 +1,6 @@
 ---
+# existing.yml imports this file, too. __observability_existing is then true, and only the programs that send data to
+# the team's stack run. __observability_running names the programs that run, in either case.
 - name: Check the cluster
   ansible.builtin.import_tasks: cluster.yml
 
@@ -52,6 +54,8 @@
   register: __observability_image
   when: not (ansible_check_mode and __observability_compiled is changed)
 
+# `deliveries` are copies of stored secrets for the programs: the logins to the team's stack, or else the login of the
+# monitoring UI and the secrets of the receivers of alerts.
 - name: Ensure the passwords
   slipway.platform.secret_store:
     kubeconfig: "{{ observability_kubeconfig }}"

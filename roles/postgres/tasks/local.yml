@@ -1,4 +1,5 @@
 ---
+# __postgres_has_cluster is true if the role has a kubeconfig and a registry.
 - name: Check the settings for the server's pod
   ansible.builtin.fail:
     msg: "postgres_provider is local: set postgres_kubeconfig and postgres_registry.host"
@@ -16,15 +17,18 @@
   register: __postgres_access
   when: postgres_backups | length > 0
 
+# __postgres_restores is true if both postgres_backups and postgres_restore are set.
 - name: Restore the data
   ansible.builtin.include_tasks: restore.yml
   when: __postgres_restores
 
 # A restore finds out the version of its data itself.
+# images.yml registers __postgres_version. Its `upgrade_from` is the old server if the data must be copied first.
 - name: Upgrade the data
   ansible.builtin.include_tasks: upgrade.yml
   when: not __postgres_restores and __postgres_version.upgrade_from is not none
 
+# With keep_needed, the network policy goes on admitting the services that a release still needs.
 - name: Ensure the server runs
   slipway.platform.k8s_apply:
     kubeconfig: "{{ postgres_kubeconfig }}"

@@ -1,4 +1,5 @@
 ---
+# __postgres_mistakes has the items of __postgres_checks (vars/main.yml) whose condition `that` is false.
 - name: Stop if the inputs are not complete
   ansible.builtin.fail:
     msg: "{{ __postgres_mistakes | map(attribute='otherwise') | join('; ') }}"
@@ -16,6 +17,7 @@
   ansible.builtin.include_tasks: absent.yml
   when: postgres_state == 'absent'
 
+# The keys of all providers, then those of this provider, then those of RDS's client pod (all in vars/main.yml).
 - name: Return the role's result
   ansible.builtin.set_fact:
     postgres_result: >-

@@ -10,6 +10,7 @@
       of the nodes
     quiet: true
 
+# __postgres_has_cluster is true if the role has a kubeconfig and a registry.
 - name: Check the settings for the client pod
   ansible.builtin.fail:
     msg: >-

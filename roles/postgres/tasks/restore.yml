@@ -1,4 +1,6 @@
 ---
+# A backup may need another major version than the one that was chosen. The first task then restores nothing, records
+# that version and returns `again`. images.yml chooses anew, which changes __postgres_objects for the second attempt.
 - name: Ensure the restored data on an empty volume
   slipway.platform.postgres_recover: &recover
     backups: "{{ postgres_backups }}"

@@ -5,6 +5,8 @@
     __postgres_old: "{{ __postgres_version.upgrade_from }}"
   when: not ansible_check_mode
   block:
+    # __postgres_objects is rendered at each use. With __postgres_old it describes the old server, and with
+    # __postgres_copying its pod also gets the container `upgrade`, which copies and compares the data.
     - name: Ensure an equal copy of the data, while the server is closed to services
       vars:
         __postgres_copying: true
@@ -29,6 +31,7 @@
       register: __postgres_compared
       failed_when: "'The copy is equal' not in __postgres_compared.log | default('')"
   rescue:
+    # The same options, but without __postgres_copying: the old server as it was.
     - name: Ensure the old server serves again
       slipway.platform.k8s_apply: *apply
 

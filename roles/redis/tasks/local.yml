@@ -17,6 +17,7 @@
       aws_profile: "{{ redis_registry.aws_profile | default(omit) }}"
   register: __redis_image
 
+# A binding is the Secret with a server's address and login. `users` has the files that give the server that login.
 - name: Ensure the instances run, each with a binding
   slipway.platform.resource_server:
     kubeconfig: "{{ redis_kubeconfig }}"

@@ -2,6 +2,7 @@
 - name: Ensure the instances of this provider
   ansible.builtin.import_tasks: local.yml
 
+# `kept` lists services that no longer ask for their server, but keep it for a release.
 - name: Return the role's result
   ansible.builtin.set_fact:
     redis_result:

@@ -1,4 +1,5 @@
 ---
+# __registry_mistakes has the items of __registry_checks (vars/main.yml) whose condition `that` is false.
 - name: Stop if the inputs are not complete
   ansible.builtin.fail:
     msg: "{{ __registry_mistakes | map(attribute='otherwise') | join('; ') }}"

@@ -1,4 +1,6 @@
 ---
+# `ask` has the module request each route before and after the release. `way_back` is a text for the error of a failed
+# release, about the restore points from prepare.yml.
 - name: Apply the release to the cluster
   slipway.platform.release:
     kubeconfig: "{{ release_kubeconfig }}"

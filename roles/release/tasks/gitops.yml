@@ -6,6 +6,7 @@
       and the controller starts it again (docs/deliver/gitops.md)
   when: release_migrate_again | length > 0
 
+# A guard protects a release, as a canary does. The next task refuses those that GitOps would ignore, unless waived.
 - name: Read the guards of the services
   slipway.platform.score_info:
     services: "{{ release_services }}"

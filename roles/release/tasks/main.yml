@@ -5,10 +5,12 @@
 - name: Check the release, and prepare for it
   ansible.builtin.import_tasks: prepare.yml
 
+# Exactly one of the next three includes runs, and registers __release. release_tree is empty without GitOps.
 - name: Write the release to the GitOps repository
   ansible.builtin.include_tasks: gitops.yml
   when: release_tree | length > 0
 
+# __release_in_steps is true if a service has a rollout strategy, or if release_only limits the run to some services.
 - name: Release the services step by step
   ansible.builtin.include_tasks: rollout.yml
   when: release_tree | length == 0 and __release_in_steps
@@ -17,6 +19,7 @@
   ansible.builtin.include_tasks: cluster.yml
   when: release_tree | length == 0 and not __release_in_steps
 
+# `waits`: the rollout continues with a later run. `left`: services in a rollout that this run has left alone.
 - name: Attach the deployment attestation, unless the rollout continues later
   ansible.builtin.include_tasks: sign.yml
   when:

@@ -1,4 +1,5 @@
 ---
+# release_scope has the promotion settings. With it, rejected images and services that were not promoted are refused.
 - name: Check that the images and services may be released
   slipway.platform.deployed_admit:
     store: "{{ release_store | default(omit, true) }}"
@@ -22,6 +23,7 @@
     - release_scope.purpose | default('') != 'render'
 
 # Before the release, so that an interrupted run leaves no claim that an image runs.
+# A soak is the time that an image has run here, which a gate of the next environment reads.
 - name: Ensure that the soaks of the images to be replaced stop
   slipway.platform.deployed_publish:
     step: before

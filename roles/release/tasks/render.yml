@@ -1,4 +1,5 @@
 ---
+# If release_definitions is set, it has the manifests of a running release, which go to the GitOps repository instead.
 - name: Render the manifests
   slipway.platform.score_render:
     services: "{{ release_services }}"

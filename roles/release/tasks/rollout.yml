@@ -1,5 +1,6 @@
 ---
 # Begins a rollout with the rendered manifests, or resumes one without them (playbooks/rollout.yml).
+# `word` is a person's decision: pause, resume, abort or full. cluster.yml explains `ask` and `way_back`.
 - name: Roll the services out step by step
   slipway.platform.rollout:
     kubeconfig: "{{ release_kubeconfig }}"

@@ -1,4 +1,6 @@
 ---
+# The caller sets __release_serving: the services whose image all users get now, by name.
+# Only images in the environment's own registry get the attestation.
 - name: Attach the deployment attestation to the images
   slipway.platform.promotion_statement:
     statements:

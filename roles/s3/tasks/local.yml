@@ -19,6 +19,7 @@
   register: __s3_image
   when: not (ansible_check_mode and __s3_compiled is changed)
 
+# A binding is the Secret with a server's address and login. `users` has the files that give the server that login.
 - name: Ensure the servers run, each with a binding
   slipway.platform.resource_server:
     kubeconfig: "{{ s3_kubeconfig }}"

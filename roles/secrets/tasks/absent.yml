@@ -35,6 +35,7 @@
         only_own: true
       vars: {__slipway_deletes: true}
 
+# For a store such as Vault. `deleted` can be undone there; `absent` deletes all versions for good.
 - name: Delete the secrets on their server
   slipway.platform.secret_mirror:
     kubeconfig: "{{ secrets_kubeconfig }}"

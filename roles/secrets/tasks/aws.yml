@@ -1,4 +1,5 @@
 ---
+# __secrets_namespaces has the namespaces to which items of secrets_wanted are delivered: none, or __secrets_namespace.
 - name: Check the settings for AWS
   ansible.builtin.assert:
     that:

@@ -1,4 +1,6 @@
 ---
+# A delivery is a copy of a secret in a service's namespace: of one in secrets_wanted (own), or of the login to a server
+# (binding). Copies of this set that are no longer listed are deleted, unless a release needs them.
 - name: Ensure the secrets and their copies for the services
   slipway.platform.secret_store:
     kubeconfig: "{{ secrets_kubeconfig }}"

@@ -7,6 +7,7 @@
   ansible.builtin.include_tasks: aws.yml
   when: secrets_state == 'present' and secrets_provider == 'aws'
 
+# __secrets_mirrored is true for every provider but local and aws. The cluster keeps a copy of such a store.
 - name: Ensure the secrets in another secret store
   ansible.builtin.include_tasks: mirror.yml
   when: secrets_state == 'present' and __secrets_mirrored
@@ -15,6 +16,7 @@
   ansible.builtin.include_tasks: absent.yml
   when: secrets_state == 'absent'
 
+# __secrets_waiting has the files in secrets_waiting_dir: values that were set before there was a cluster.
 - name: Ensure that no stored value stays on this machine
   ansible.builtin.file:
     path: "{{ item }}"

@@ -1,4 +1,5 @@
 ---
+# __secrets_settings is the variable secrets_<provider>, such as secrets_vault. local.yml explains the deliveries.
 - name: Ensure the secrets on their server and their copies for the services
   slipway.platform.secret_mirror:
     kubeconfig: "{{ secrets_kubeconfig }}"

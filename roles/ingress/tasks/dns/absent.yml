@@ -3,6 +3,8 @@
 - name: Find the external-dns for the environment
   ansible.builtin.include_tasks: instance.yml
 
+# __ingress_dns_earlier describes the external-dns of the last run, and __ingress_there the removed load balancers.
+# `exclusive` means that the instance serves only this environment, so the task is not limited to `names`.
 - name: Remove the records of external-dns and their marks
   slipway.platform.external_dns_records:
     state: absent

@@ -1,4 +1,6 @@
 ---
+# __ingress_dns_instance.found names the team's external-dns; it is empty if the environment has its own.
+# __ingress_dns_outside has the host names that are not in the DNS zone.
 - name: Check that the zone has all host names
   ansible.builtin.assert:
     that: __ingress_dns_outside | length == 0

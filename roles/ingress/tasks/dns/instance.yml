@@ -1,4 +1,6 @@
 ---
+# In the result, `found` names the team's instance that serves the environment; it is empty if the environment needs its
+# own. `registry` describes the instance's marks: the TXT records by which external-dns knows its records.
 - name: Read the instances of external-dns in the cluster
   slipway.platform.external_dns_info:
     kubeconfig: "{{ ingress_kubeconfig }}"

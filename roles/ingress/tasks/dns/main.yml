@@ -1,4 +1,7 @@
 ---
+# __ingress_dns_on is true if external-dns manages the records. __ingress_dns_earlier is the key `dns` of the last run's
+# result, or empty. __ingress_dns_has_role is true if the environment's own external-dns needs an IAM role.
+# instance.yml explains `found`, `registry` and marks.
 - name: Find the external-dns for the environment
   ansible.builtin.include_tasks: instance.yml
   when: __ingress_dns_on

@@ -1,4 +1,5 @@
 ---
+# With an empty set, this task and the next delete all alarms and dashboards whose names have the prefix.
 - name: Remove the alarms
   slipway.platform.cloudwatch_alarm:
     prefix: "{{ __observability_aws_prefix }}"
@@ -24,6 +25,7 @@
   vars: {__slipway_deletes: true}
 
 # Other environments on the same cluster may still need the add-on. Logs stay until their retention ends, or until the cluster is removed.
+# __observability_aws_shared is true if the environment shares its cluster.
 - name: Remove the EKS add-on
   slipway.platform.eks_addon:
     cluster: "{{ observability_cluster.name }}"

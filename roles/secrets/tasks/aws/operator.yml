@@ -14,6 +14,9 @@
     src: "{{ __secrets_crd_files | select('file') | list }}"
     timeout: "{{ secrets_timeout }}"
 
+# __secrets_operator_objects is evaluated at each use, and pins the image as soon as its digest is known: from
+# secrets_operator_digest, or from __secrets_running. A first run knows none, so it applies the operator twice:
+# by tag, and then with the digest that its pod has pulled.
 - name: Read the digest of the operator's image
   slipway.platform.operator_image_info: &image
     kubeconfig: "{{ secrets_kubeconfig }}"
@@ -36,6 +39,7 @@
   register: __secrets_running
   when: not (__secrets_operator_digest or ansible_check_mode)
 
+# The same options as above, but the objects now contain the digest.
 - name: Apply the operator with that digest
   slipway.platform.k8s_apply: *operator
   when: __secrets_running is not skipped and __secrets_running.digest | length > 0
