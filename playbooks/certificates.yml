@@ -36,8 +36,8 @@
         ca_file: >-
           {{ certificates_ca_file or omit
           if __certificates_endpoints and 'certificates_ca_file' in __certificates_set else omit }}
-        exclude: "{{ certificates_exclude if 'certificates_exclude' in __certificates_set else omit }}"
-        thresholds: "{{ certificates_thresholds if 'certificates_thresholds' in __certificates_set else omit }}"
+        exclude: &exclude "{{ certificates_exclude if 'certificates_exclude' in __certificates_set else omit }}"
+        thresholds: &limits "{{ certificates_thresholds if 'certificates_thresholds' in __certificates_set else omit }}"
       when: __certificates_files is truthy or __certificates_endpoints is truthy
       register: __certificates_on_host
       ignore_errors: true # the host is unknown in the table
@@ -66,8 +66,8 @@
       cluster: "{{ slipway.certificate_sources.cluster }}"
       aws: "{{ slipway.certificate_sources.aws }}"
       own: "{{ slipway.certificate_sources.own }}"
-      exclude: "{{ certificates_exclude if 'certificates_exclude' in __certificates_set else omit }}"
-      thresholds: "{{ certificates_thresholds if 'certificates_thresholds' in __certificates_set else omit }}"
+      exclude: *exclude
+      thresholds: *limits
       ca_file: "{{ slipway.certificate_sources.ca_file | default(omit, true) }}"
       more_ca_files: "{{ slipway.certificate_sources.more_ca_files }}"
       textfile: "{{ __certificates_dir }}/certificates.prom"

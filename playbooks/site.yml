@@ -3,6 +3,7 @@
 # Creates or updates the whole environment. To run one role alone, give its name as the tag.
 # An environment that has received a promotion keeps its promoted services. To release the checkout there, with a signed bypass: -e checkout=true
 # To build and release one service, and keep the others as they run: -e deploy_service=SERVICE
+# To provision only if a setting or resource has changed, which deploy_service implies: -e provision_if_needed=true
 # To run a migration that has completed before: -e migrate_again=SERVICE
 # To give the images a further tag, by which promote.yml finds them all: -e tag=commit-1a2b3c4d5e6f
 #
@@ -76,6 +77,17 @@
       tags: always
 
   tasks:
+    - name: Find out whether provisioning is needed
+      ansible.builtin.include_tasks:
+        file: tasks/provision/shortcut.yml
+        apply: {tags: always}
+      when: __provisions_in_cluster
+      tags: always
+
+    - name: Go straight to the release if nothing else has changed
+      ansible.builtin.meta: end_play
+      when: __provisioning.left_out | default(false)
+
     - name: Ensure the kind cluster
       ansible.builtin.include_tasks: tasks/kind.yml
       when: slipway.runs_cluster

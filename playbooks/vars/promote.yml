@@ -12,6 +12,7 @@ __if_asleep: wakes
 __lease_purpose: "{{ ('promote ' ~ version | default('')) | trim }}"
 __lease_required: "{{ not (__provisions or slipway.tree) }}" # a cluster that pulls its state may be out of reach
 __needs_ledger: "{{ (plan is defined or __rolls_back) and registry_result is defined }}"
+__only_if_needed: true
 __reads_nodes: true
 __save_required: false # backup storage that is unavailable must not fail a release that serves
 __scope_purpose: promote

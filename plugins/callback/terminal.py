@@ -416,7 +416,8 @@ class CallbackModule(Default):
         handover, planned = self._handover, self._heard.get("promotion_plan", {})
         if planned.get("brief") and not planned["stands"]:
             handover.plan, handover.brief = planned["plan"], planned["brief"]
-        handover.failure = handover.failure if failed else []
+        advice = ending.after_failure(self._heard, started().command) if handover.failure else []
+        handover.failure = [*handover.failure, *advice] if failed else []
         handover.warnings = self._watched.warnings if self._watched else []
         handover.statistics = stats.custom.get("_run", {})
         path.write_text(json.dumps(vars(handover), default=str), encoding="utf-8")
@@ -428,7 +429,8 @@ class CallbackModule(Default):
         ended = ending.Ended(self._playbook, self._heard, made, bool(stats.changed), failed, waits, command.check_mode)
         if command.check_mode and (made or (self._watched and self._watched.foretold)):
             ended = replace(ended, foretold=command.text(check_mode=False))
-        steps = [*self._summary, *ending.following(ended, run.cli_prefix(), run.command)]
+        repair = ending.after_failure(self._heard, run.command) if failed and not waits else []
+        steps = [*self._summary, *repair, *ending.following(ended, run.cli_prefix(), run.command)]
         said = [*ending.result(ended), *(steps if self._leads else [])]
         return ["", *said] if said else []
 

@@ -10,6 +10,7 @@ short_description: Return the settings that provisioning applies, without secret
 description:
   - Reads the inventory's inputs for the roles that provision, and the resources that the services ask for.
   - The result is the same on every machine. An encrypted value appears as a digest of its encrypted text, and a template with a lookup as its source.
+  - With the term V(digest), it returns a digest of all inputs of provisioning, secrets and files among them.
 options:
   roles:
     description: The roles that have run. Only the parts that they have applied are returned.
@@ -30,10 +31,11 @@ _value:
 """
 
 from collections.abc import Mapping, Sequence
-from pathlib import Path
+from functools import partial
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import infrastructure
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import infrastructure, provisioning_inputs
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 from ansible_collections.slipway.platform.plugins.plugin_utils._shown import Shown
 
@@ -45,11 +47,15 @@ class LookupModule(EnvironmentLookup):
         variables: Mapping[str, Any],
         roles: Sequence[str] | None = None,
         **_: Any,
-    ) -> list[dict[str, dict[str, str]]]:
+    ) -> list[Any]:
         # An unknown setting must never equal the recorded one, or a plan would hide its change.
         unknown = "(unknown)" if roles is None else "(hidden)"
         shown = Shown(variables, lambda template: self.value({"template": template}, "template"), unknown)
-        parts = infrastructure.settings(self.environment(variables), shown, Path(__file__).parents[2] / "roles")
+        environment = self.environment(variables)
+        parts = infrastructure.settings(environment, shown, ROOT / "roles")
+        if list(terms) == ["digest"]:
+            view, value = self.value(variables, "slipway"), partial(self.if_known, variables)
+            return [provisioning_inputs.digest(environment, view, parts, value, ROOT)]
         if roles is None:
             return [parts]
         is_whole = set(roles) >= set(infrastructure.ROLES) - {"registry"}

@@ -78,6 +78,11 @@ NOT_WANTED = {
         "Show the promoted services, which are not built",
         "Check the bypass for the checkout before anything is provisioned",
     ],
+    "a plain run always provisions": [
+        "Do only what every release needs",
+        "Go straight to the release if nothing else has changed",
+    ],
+    "the cluster is new": ["Compare the inputs with those of the last complete provisioning"],
     "no tag is given": ["Add the given tag to the images"],
     "there is no earlier revision": ["Remove what no revision needs any more", "Ensure the image with restic"],
     "the first look has found that no data is absent": ["Look for absent data"],

@@ -7,3 +7,10 @@
     settings: "{{ lookup('slipway.platform.infrastructure', roles=__applied_roles) }}"
     author: "{{ __plan.plan.requester | default(requester) | default(__slipway_user) }}"
   when: not ansible_check_mode
+
+- name: Record that provisioning is complete
+  slipway.platform.provisioned:
+    store: "{{ slipway.store }}"
+    inputs: "{{ lookup('slipway.platform.infrastructure', 'digest') }}"
+    state: complete
+  when: "'all' in ansible_run_tags and ansible_skip_tags is subset(['image', 'release'])"

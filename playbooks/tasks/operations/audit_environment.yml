@@ -46,12 +46,13 @@
         state: released
 
 # Provisioning sets these, too, so they are among the settings that it has recorded.
-- name: Set the derived inputs of roles as facts
+- name: Set the namespace that may read the metrics
+  ansible.builtin.import_tasks: "{{ __tasks }}/state/scrapers.yml"
+
+- name: Set the name of the RDS instance
   ansible.builtin.set_fact:
-    "{{ item.key }}": "{{ item.value }}"
-  loop: "{{ __scrapers + ({'postgres_name': slipway.rds_name} | dict2items if postgres_provider == 'rds' else []) }}"
-  vars:
-    __scrapers: "{{ slipway.scrapers | dict2items | rejectattr('key', 'in', query('ansible.builtin.varnames', '_scrape_namespaces')) }}"
+    postgres_name: "{{ slipway.rds_name }}"
+  when: postgres_provider == 'rds'
 
 - name: Set the locations of the records as a fact
   ansible.builtin.set_fact:

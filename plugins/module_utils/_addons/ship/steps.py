@@ -35,6 +35,7 @@ STEPS: Mapping[str, Step] = {
         "site",
         "build and release {tag}",
         ("tag", "requester"),
+        {"provision_if_needed": "true"},
         then=("scan", "verify"),
         queues=True,
         service="deploy_service",

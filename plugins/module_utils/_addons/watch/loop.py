@@ -31,7 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output im
 
 _PLAYS: Mapping[Need, tuple[str, Mapping[str, str]]] = {
     Need.RELEASE: ("services", {"tags": "image,release"}),
-    Need.DEPLOY: ("site", {}),
+    Need.DEPLOY: ("site", {"provision_if_needed": "true"}),
 }
 _NEW_PODS = 2.0
 """Seconds between two searches for pods that lack the saved files."""

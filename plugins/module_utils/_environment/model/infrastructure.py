@@ -8,6 +8,7 @@ import hashlib
 import json
 import re
 from collections.abc import Iterator, Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -53,6 +54,13 @@ def settings(environment: Environment, shown: Value, roles: Path) -> dict[str, d
     return parts
 
 
+def variables(roles: Path) -> set[str]:
+    """Return the names of all variables that provisioning reads, also those of secrets and paths."""
+    of_roles = (name for role in ROLES for name in role_inputs(roles / role))
+    return {*of_roles, *(name for names in _VARIABLES.values() for name in names)}
+
+
+@cache
 def role_inputs(role: Path) -> dict[str, dict[str, Any]]:
     """Return the argument spec of the role in this folder."""
     path = role / "meta/argument_specs.yml"

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules ``lease``, ``kubeconfig`` and ``consent``."""
+"""The modules ``lease``, ``kubeconfig``, ``consent`` and ``provisioned``."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from typing import Any, ClassVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence as _fence
 from ansible_collections.slipway.platform.plugins.module_utils._base import lock
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.fence import Fence
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state import access, cache, confirmation, keeper, sleep_record, state
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import access, cache, confirmation, keeper, provisioning, sleep_record, state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import lease as leases
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
@@ -147,3 +147,14 @@ def _place(environ: Mapping[str, str]) -> str:
     if environ.get("GITHUB_RUN_ID"):
         return f"{environ.get('GITHUB_SERVER_URL')}/{environ.get('GITHUB_REPOSITORY')}/actions/runs/{environ['GITHUB_RUN_ID']}"
     return environ.get("CI_JOB_URL") or f"process {os.getppid()} on {socket.gethostname()}"
+
+
+def provisioned(params: dict[str, Any], check_mode: bool, progress: Progress) -> provisioning.Result:
+    store = Store.of(params["store"])
+    if store is None or check_mode:
+        return provisioning.Result()
+    if params["state"] == "complete":
+        provisioning.complete(store, params["inputs"], utc_now())
+        return provisioning.Result()
+    is_current = provisioning.begin(store, params["inputs"], utc_now())
+    return provisioning.Result(left_out=is_current and params["if_needed"])

@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
 
 Result = Mapping[str, Any]
-HEARD = ("environment_status", "promotion_plan", "promotion_statement", "promotion_waiting", "summary")
+HEARD = ("environment_status", "promotion_plan", "promotion_statement", "promotion_waiting", "provisioned", "summary")
 """The modules whose last results decide on the ending."""
 _NEXT = {
     **dict.fromkeys(("clone", "load", "restore", "rotate"), "verify"),
@@ -62,6 +62,13 @@ def result(run: Ended) -> list[str]:
     if not (found := run.heard.get("environment_status", {}).get("versions")):
         return [last]
     return [f"{_INTENDED[found['as_intended']]} {_HEALTHY.get(found['healthy'], 'Their health is unknown.')}", last]
+
+
+def after_failure(heard: Mapping[str, Result], command: Callable[..., str]) -> list[str]:
+    """Name the full run, if the failed one has trusted an earlier provisioning."""
+    if not heard.get("provisioned", {}).get("left_out"):
+        return []
+    return [f"Provisioning was left out. If the cause lies outside the services, repair it with: {command('site')}"]
 
 
 def following(run: Ended, cli_prefix: str, command: Callable[..., str]) -> list[str]:

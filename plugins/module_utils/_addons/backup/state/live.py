@@ -22,10 +22,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import SET, Stored, from_object, to_object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies as ledgers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import spec_store
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, provisioning, sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
-_OF_THE_CLUSTER = (journal.GROUP, notes.GROUP, sleep_record.GROUP)
+_OF_THE_CLUSTER = (journal.GROUP, notes.GROUP, sleep_record.GROUP, provisioning.GROUP)
 """Documents that are true only for the cluster that has them."""
 _ONLY_GROW = (ledgers.GROUP, confirmation.GROUP)
 _SET = "services"

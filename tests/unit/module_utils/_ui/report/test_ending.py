@@ -147,3 +147,9 @@ def test_the_published_schema_is_that_of_the_results():
 def test_a_run_without_an_answer_has_a_document(verb):
     found = output.read(document.text(verb, "prod", 4, {}))
     assert (found["result"], found["exit_status"], bool(found["error"])) == (None, 4, True)
+
+
+def test_a_failure_without_provisioning_names_the_full_run():
+    (line,) = ending.after_failure({"provisioned": {"left_out": True}}, "{}.yml".format)
+    assert line.endswith("repair it with: site.yml")
+    assert ending.after_failure({"provisioned": {"left_out": False}}, "{}.yml".format) == []
