@@ -52,8 +52,9 @@ def test_the_script_has_the_steps_that_ship_takes() -> None:
 def test_a_merge_is_built_released_scanned_and_verified_in_dev(pipeline: Pipeline) -> None:
     done = pipeline.run(DELIVER, "dev")
     assert (done.returncode, done.stderr) == (0, "")
+    building = "-e tag=COMMIT -e requester=ada -e provision_if_needed=true"
     assert pipeline.calls("ansible-playbook") == [
-        f"ansible-playbook site.yml -i dev -e slipway_state_dir=kept/dev -e tag=COMMIT -e requester=ada {IN_TURN}",
+        f"ansible-playbook site.yml -i dev -e slipway_state_dir=kept/dev {building} {IN_TURN}",
         "ansible-playbook slipway.platform.scan -i dev -e slipway_state_dir=kept/dev -e services_only=true",
         f"ansible-playbook slipway.platform.verify -i dev -e slipway_state_dir=kept/dev {IN_TURN}",
     ]
