@@ -5,7 +5,8 @@
 - name: Check inventory and machine, and lock the environment
   slipway.platform.preflight:
     environment: "{{ slipway.name or inventory_dir | basename }}"
-    problems: "{{ __derived.problems + __further_problems | default([]) }}"
+    # With +, Ansible would hide the error of a lookup behind one about types.
+    problems: "{{ [__derived.problems, __further_problems | default([])] | flatten(1) }}"
     checks: ["{{ __slipway_reports }}", "{{ __own_cluster }}"]
     inventory: true
     restoring: "{{ __restores | default(false) }}"
