@@ -87,6 +87,7 @@
     - name: Go straight to the release if nothing else has changed
       ansible.builtin.meta: end_play
       when: __provisioning.left_out | default(false)
+      tags: always
 
     - name: Ensure the kind cluster
       ansible.builtin.include_tasks: tasks/kind.yml

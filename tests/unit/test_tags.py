@@ -57,6 +57,8 @@ def outlined(task):
         return outline | {"hosts": "all", "gather_facts": False, "vars": IN_NAMES | IN_THE_COPY}
     if "keeping" in str(task.get("when")):  # that condition has the tags of the roles in it
         return outline | {"when": False}
+    if str(task.get("when")).startswith("__provisioning.left_out"):  # that holds only in a run without tags
+        return outline | {"when": False} | ({} if outline.keys() - {"name", "tags"} else NOTHING)
     if role := role_of(task):
         is_whole = "tasks_from" not in role or "main" in role["tasks_from"]
         line = f"role {role['name'].rpartition('.')[2]}" if is_whole else task["name"]
@@ -115,6 +117,8 @@ def test_the_list_of_a_single_role_has_few_preflight_and_finalize_tasks():
         "Leave each environment to one host",
         "Check everything, and take the Lease",
         "Begin the stage",
+        "Find out whether provisioning is needed",
+        "Go straight to the release if nothing else has changed",
         "Check that the cluster is ready for the other roles",
         "Save the results of the roles",
         "Save the results and the applied settings",
