@@ -49,6 +49,7 @@ BEFORE_ANY_CHANGE = {
     "Stop if there is nothing to do",
     "Stop if there is nothing to change",
     "Stop in check mode",
+    "Go straight to the release if nothing else has changed",  # only in a whole run, whose next stage saves
     "Stop if the environment sleeps, since it then has no rollout",
 }
 """Tasks that may end a play without saving."""

@@ -106,6 +106,7 @@ _REPAIRS = {
 }
 _DEPLOY = {
     "service": Option("SERVICE", "build and release only this service", variable="deploy_service"),
+    "provision-if-needed": Option("", "provision only if a setting or resource has changed, as --service does"),
     "tag": Option("NAME", "give the built images this tag, by which a promotion finds them"),
     "role": Option("ROLE,...", "run only these roles, such as ingress or image,release", variable="tags"),
     "checkout": Option("", "release the checked-out source in an environment that gets promotions; needs a bypass"),

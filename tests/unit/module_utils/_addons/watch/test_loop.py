@@ -29,7 +29,7 @@ pod = {"metadata": {"name": "a"}, "spec": {"containers": [status]}, "status": {"
 print("2026-12-01T10:00:00Z listening" if "/log?" in sys.argv[-1] else json.dumps({"items": [pod]}))
 """
 SCORE = "metadata: {name: shop, slipway: {sync: {.: /app}}}\ncontainers: {shop: {image: .}}\n"
-SITE = "slipway.platform.site -i inventories/local --diff"
+SITE = 'slipway.platform.site -i inventories/local -e {"provision_if_needed": {"__ansible_unsafe": "true"}} --diff'
 SERVICES = "slipway.platform.services -i inventories/local --tags image,release --diff"
 
 
