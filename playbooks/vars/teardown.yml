@@ -20,5 +20,5 @@ __teardown_seen:
   looks: "{{ (__teardown_last | default(__teardown_looks | default({}))).results | default([]) }}"
   # The name of the final snapshot of RDS, from find_parts.yml.
   last_snapshot: "{{ (__teardown_database | default({})).final_snapshot | default('') }}"
-# What to remove and what stays. _environment/model/teardown.py computes it.
+# _environment/model/teardown.py decides which parts are removed, and which stay.
 __teardown: "{{ lookup('slipway.platform.teardown', **__teardown_seen) }}"

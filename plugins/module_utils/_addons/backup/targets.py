@@ -287,7 +287,8 @@ def kind_of(name: str, context: BackupContext) -> Kind:
 def by_kind(targets: Iterable[BackupTarget], context: BackupContext) -> list[tuple[Kind, list[BackupTarget]]]:
     """Group the targets that are saved, in the order of ``KINDS``."""
     saved = [target for target in targets if not target.dispensable]
-    return [(kind_of(name, context), same) for name in KINDS if (same := [target for target in saved if target.kind == name])]
+    groups = {name: [target for target in saved if target.kind == name] for name in KINDS}
+    return [(kind_of(name, context), group) for name, group in groups.items() if group]
 
 
 def kept_of(targets: Iterable[BackupTarget], context: BackupContext, exact: bool = False) -> dict[str, Kept]:

@@ -145,7 +145,8 @@ def _implied(
         referred = [each.entry[1] for each in named if each.entry[0] == secret]
         for key in (*secrets.get(secret, ()), *referred):
             is_inferred = key not in secrets.get(secret, ())
-            yield Request(workload, container, prefix + key, (secret, key), is_optional, True, is_inferred)
+            name, entry = prefix + key, (secret, key)
+            yield Request(workload, container, name, entry, is_optional, is_implied=True, is_inferred=is_inferred)
 
 
 def _expanded(

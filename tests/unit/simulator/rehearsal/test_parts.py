@@ -70,7 +70,7 @@ def call(service: str, operation: str, resource: str, write: bool = False, sourc
 
 
 def facts_of(account: str, *, zone: str, people: tuple[str, ...]) -> Facts:
-    """What a rehearsal has read from an inventory. ``people``: the ARNs that get access to the cluster."""
+    """Return a rehearsal's view of an inventory. ``people``: the ARNs that get access to the cluster."""
     return Facts(account=account, region=REGION, profile="", zone=zone, people=people)
 
 

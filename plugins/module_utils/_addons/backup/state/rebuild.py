@@ -226,7 +226,8 @@ class Rebuild:
         client, namespace = self._cluster.client, self.place.backend.services_namespace
         migrations.forget(client, namespace)
         running = versions(history.standing(history.read(client, namespace, namespace)))
-        names = sorted({*(running if self.plan.over else ()), *(name for target in self._swapped for name in target.services)})
+        with_swapped_data = {name for target in self._swapped for name in target.services}
+        names = sorted(with_swapped_data.union(running if self.plan.over else ()))
         if names and not self.plan.fresh:
             Services(client, namespace, self.place.progress).remove(names)
         return Result(warnings=list(live.put_state(self.place, self._cluster, self._state, self.plan.over)))
