@@ -129,8 +129,8 @@ stack-test: machine ## observe an environment with a real Prometheus, Alertmanag
 # If a test fails, the environment stays for a look at it.
 .PHONY: neighbours-test
 neighbours-test: machine ## work with the real Vault, Flux, Flagger, external-dns, Velero, Istio and a team's gateway, or with one: ARGS="-k test_flux"
-	@pytest --numprocesses=0 tests/neighbours $(ARGS)
-	@tests/remove neighbours
+	@pytest --numprocesses=0 tests/integrations $(ARGS)
+	@tests/remove integrations neighbours
 
 .PHONY: page-test
 page-test: ## open the pages about runs and environments, and the start page, in a browser, which is installed first
@@ -167,18 +167,18 @@ pipeline-test: ## run the pipelines of a new project, and GitLab's from a commit
 path-test: machine ## type docs/start/production.md, from a commit to production under load, on a cluster of its own; after a failure: ARGS=--resume
 	@pytest --capture=no --numprocesses=0 --verbose tests/path $(ARGS)
 
-# If a step fails, the environments stay; tests/strangers/test_strangers.py says how to go on.
+# If a step fails, the environments stay; tests/sample_apps/test_shop.py says how to go on.
 .PHONY: strangers-test
 strangers-test: machine ## ship a service that knows nothing of Slipway, and its broken versions, in a new project; takes 25 minutes
-	@pytest --capture=no --numprocesses=0 --exitfirst --verbose tests/strangers/test_strangers.py $(ARGS)
+	@pytest --capture=no --numprocesses=0 --exitfirst --verbose tests/sample_apps/test_shop.py $(ARGS)
 
 .PHONY: news-test
 news-test: machine ## plant 16 faults and 9 good changes in a Django service, in a new project; takes an hour
-	@pytest --capture=no --numprocesses=0 --verbose tests/strangers/test_news.py $(ARGS)
+	@pytest --capture=no --numprocesses=0 --verbose tests/sample_apps/test_news.py $(ARGS)
 
 .PHONY: manifests-test
 manifests-test: machine ## ship a Helm chart, and deploy an overlay and plain manifests, in a new project; takes 20 minutes
-	@pytest --capture=no --numprocesses=0 --exitfirst --verbose tests/strangers/test_manifests.py $(ARGS)
+	@pytest --capture=no --numprocesses=0 --exitfirst --verbose tests/sample_apps/test_manifests.py $(ARGS)
 
 .PHONY: sanity
 sanity: python ## run ansible-test sanity on the built collection; takes some minutes

@@ -350,7 +350,7 @@ suites:
     reads: [inventories/iam, examples/company]
     cost: 2200
   registries:
-    command: python tests/integration/promotion/check.py
+    command: python tests/registries/check.py
     cost: 15 # measured
     fresh: 10
 
@@ -413,8 +413,8 @@ suites:
   strangers-first:
     command: make strangers-test
     cleanup: make strangers-test ARGS="-k test_removal"
-    runs: &strangers [examples/project, slipway] # the commands of its project
-    reads: [tests/strangers]
+    runs: &sample_app [examples/project, slipway] # the commands of its project
+    reads: [tests/sample_apps]
     cost: 50
     always: first_fault
     steps:
@@ -423,32 +423,32 @@ suites:
   strangers-faults:
     command: make strangers-test
     cleanup: make strangers-test ARGS="-k test_removal"
-    runs: *strangers
-    reads: [tests/strangers]
+    runs: *sample_app
+    reads: [tests/sample_apps]
     cost: 1789 # measured
   strangers-news-local:
     command: make news-test ARGS="-k 'test_start or in_local or test_removal'"
     cleanup: make news-test ARGS="-k test_removal"
-    runs: *strangers
-    reads: [tests/strangers]
+    runs: *sample_app
+    reads: [tests/sample_apps]
     cost: 1516 # measured
   strangers-news-prod:
     command: make news-test ARGS="-k 'test_start or before_prod or test_removal'"
     cleanup: make news-test ARGS="-k test_removal"
-    runs: *strangers
-    reads: [tests/strangers]
+    runs: *sample_app
+    reads: [tests/sample_apps]
     cost: 2000
   strangers-news-good:
     command: make news-test ARGS="-k 'test_start or good_change or test_removal'"
     cleanup: make news-test ARGS="-k test_removal"
-    runs: *strangers
-    reads: [tests/strangers]
+    runs: *sample_app
+    reads: [tests/sample_apps]
     cost: 2500
   strangers-manifests:
     command: make manifests-test
     cleanup: make manifests-test ARGS="-k test_removal"
-    runs: *strangers
-    reads: [tests/fixtures/manifests, tests/strangers]
+    runs: *sample_app
+    reads: [tests/fixtures/manifests, tests/sample_apps]
     cost: 2226 # measured
   failed-releases:
     command: pytest -q --numprocesses=0 tests/failed_releases && tests/remove failed_releases
@@ -495,35 +495,35 @@ suites:
 
   # --- other makers' programs; make neighbours-test runs them all on one cluster
   neighbours-vault:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_vault.py
-    <<: &neighbours {cleanup: tests/remove neighbours, cluster: 200}
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_vault.py
+    <<: &integration {cleanup: tests/remove integrations neighbours, cluster: 200}
     cost: 126 # measured
   neighbours-flux:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py
-    <<: *neighbours
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_flux.py
+    <<: *integration
     cost: 870
     fresh: 800 # compiles Flux
   neighbours-flagger:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flagger.py
-    <<: *neighbours
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_flagger.py
+    <<: *integration
     cost: 948 # measured
     fresh: 750 # compiles Flux and Flagger
   neighbours-dns:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_dns.py
-    <<: *neighbours
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_dns.py
+    <<: *integration
     cost: 328 # measured
     fresh: 450 # compiles external-dns
   neighbours-velero:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_velero.py
-    <<: *neighbours
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_velero.py
+    <<: *integration
     cost: 645 # measured
     fresh: 400 # compiles Velero
   neighbours-mesh:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_mesh.py
-    runs: [tests/neighbours/download-istio]
-    <<: *neighbours
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_mesh.py
+    runs: [tests/integrations/download-istio]
+    <<: *integration
     cost: 933 # measured
   neighbours-gateway:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_gateway.py
-    <<: *neighbours
+    command: pytest -q --numprocesses=0 --exitfirst tests/integrations/test_gateway.py
+    <<: *integration
     cost: 274 # measured

@@ -33,7 +33,7 @@ jobs:
       - name: Download Istio, if this shard tests the mesh
         run: |
           plan=$(make test-all ARGS="--shard $SHARD --list")
-          if [[ $plan == *neighbours-mesh* ]]; then tests/neighbours/download-istio "$ISTIO_IMAGES"; fi
+          if [[ $plan == *neighbours-mesh* ]]; then tests/integrations/download-istio "$ISTIO_IMAGES"; fi
       - run: make test-all ARGS="--shard $SHARD"
 
   all-suites:

@@ -174,13 +174,13 @@ NOT_WANTED = {
         "slipway.platform.eks : Upgrade the node groups to the cluster's version",
     ],
     "the playbook has built the image with restic": ["slipway.platform.backup : Ensure the image of the CronJobs"],
-    "tests/neighbours runs these": [
+    "tests/integrations runs these": [
         "Check the team's gateway",
         "Ensure the location and the schedules of Velero",
         "Ensure Istio before the gateway joins the mesh",
         "Find out whether the role's pods must stay in the mesh",
     ],
-    "Slipway writes the records; tests/neighbours has external-dns": [
+    "Slipway writes the records; tests/integrations has external-dns": [
         "Save the owner of the DNS records",
         "Wait for the DNS records of the services",
         "slipway.platform.ingress : Ensure the records and the permissions of external-dns",

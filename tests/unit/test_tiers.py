@@ -389,13 +389,13 @@ def test_a_suite_that_no_longer_fits_leaves_its_time_to_the_next():
 
 
 def test_the_steps_in_the_table_are_those_of_the_path():
-    strangers, row = (suite for suite in suites.load().suites if suite.steps)
+    shop, row = (suite for suite in suites.load().suites if suite.steps)
     tests = re.findall(r"^def (test_\w+)", (suites.CHECKOUT / "tests/path/test_path.py").read_text(), re.MULTILINE)
     assert re.findall(r'-k (\w+)"', " ".join([*(step.command for step in row.steps), row.cleanup])) == tests
     assert [step.name for step in row.steps if step.quick] == ["path-creation", "path-approvals"]
-    source = (suites.CHECKOUT / "tests/strangers/test_strangers.py").read_text()
+    source = (suites.CHECKOUT / "tests/sample_apps/test_shop.py").read_text()
     tests = re.findall(r"^def (test_\w+)", source, re.MULTILINE)
-    assert [re.findall(r'-k (\w+)"', step.command) for step in strangers.steps if step.quick] == [tests[:1], tests[1:2]]
+    assert [re.findall(r'-k (\w+)"', step.command) for step in shop.steps if step.quick] == [tests[:1], tests[1:2]]
 
 
 def test_scenarios_share_a_cluster_until_one_fails():

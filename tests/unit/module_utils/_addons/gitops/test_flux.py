@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Flux's objects in a tree. tests/neighbours/test_flux.py gives them to a real Flux."""
+"""Flux's objects in a tree. tests/integrations/test_flux.py gives them to a real Flux."""
 
 from __future__ import annotations
 

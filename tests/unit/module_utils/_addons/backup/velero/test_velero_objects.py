@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The location and schedules of Velero, on an API server without nodes. The real Velero runs in tests/neighbours."""
+"""The location and schedules of Velero, on an API server without nodes. The real Velero runs in tests/integrations."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records change hands between Slipway and external-dns. tests/neighbours/test_dns.py asks the real program."""
+"""Records change hands between Slipway and external-dns. tests/integrations/test_dns.py asks the real program."""
 
 from __future__ import annotations
 

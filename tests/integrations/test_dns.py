@@ -15,8 +15,8 @@ from typing import Any
 
 import pytest
 import yaml
-from neighbours.external_dns import Instance, Zone, delete, installed, namespace, rendered, values
-from neighbours.world import World
+from integrations.external_dns import Instance, Zone, delete, installed, namespace, rendered, values
+from integrations.world import World
 from support import aws
 from support.alb import Scene
 from support.playbooks import HERE, ansible_playbook

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The environment of `make neighbours-test`, and the real programs of its neighbours."""
+"""The environment of `make neighbours-test`, and the real programs of its integrations."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import found, target
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
-from neighbours.world import World
+from integrations.world import World
 from support.aws import Aws
 from support.packages import packaged
 

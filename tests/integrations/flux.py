@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops im
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops import sync
 from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import KUSTOMIZATION
-from neighbours.world import World
+from integrations.world import World
 from support.packages import packaged
 from support.repository import Repository
 from support.waiting import until

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY
-from neighbours.flux import running_flux
+from integrations.flux import running_flux
 from support.packages import packaged
 from support.tree import CHECKOUT, load_yaml
 from support.waiting import until
@@ -99,7 +99,7 @@ class Team:
 def _charts(world, folder: Path):
     """Return the items of slipway_charts that name the makers' charts in their Go module, and an image built here."""
     registry, programs = world.result("registry"), {name: str(world.program(name)) for name in ("flagger", "loadtester")}
-    world.succeed("tests/neighbours/flagger-image.yml", registry=registry, written=str(folder / "image"), **programs)
+    world.succeed("tests/integrations/flagger-image.yml", registry=registry, written=str(folder / "image"), **programs)
     repository, _, digest = (folder / "image").read_text().rpartition(":")
     for namespace in NAMESPACES.values():
         world.apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})

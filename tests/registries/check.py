@@ -3,7 +3,7 @@
 """Promotion against real registries: CNCF distribution (docker-registry) with TLS and a password, twice, and that of go-containerregistry, which has
 the referrers API and neither TLS nor mounts, on free ports of this machine.
 
-    python tests/integration/promotion/check.py [folder]
+    python tests/registries/check.py [folder]
 
 Starts them in a folder of its own, pushes an index of two platforms with referrers and cosign's tags, promotes it within one registry, to each of
 the others and back, and compares every manifest, blob and referrer by digest. Unpacks Debian's docker-registry into the folder, and ends
@@ -30,7 +30,7 @@ from typing import Any
 
 import bcrypt
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests")]
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache  # noqa: E402

@@ -1,11 +1,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The environment that the tests of the neighbours share. `make neighbours-test` removes it when all have passed."""
+"""The environment that the tests of the integrations share. `make neighbours-test` removes it when all have passed."""
 
 from __future__ import annotations
 
 import pytest
-from neighbours.world import World
+from integrations.world import World
 
 
 @pytest.fixture(scope="session")

@@ -15,9 +15,9 @@ from __future__ import annotations
 import re
 
 import pytest
-from strangers import newsroom
-from strangers.changes import BEHIND_THE_LOGIN, FAULTS, GOOD, TEST_ACCOUNT
-from strangers.newsroom import FIRST, page, planted, project, runs, serving, sql, types
+from sample_apps import newsroom
+from sample_apps.changes import BEHIND_THE_LOGIN, FAULTS, GOOD, TEST_ACCOUNT
+from sample_apps.newsroom import FIRST, page, planted, project, runs, serving, sql, types
 from support.waiting import until
 
 pytestmark = pytest.mark.in_order

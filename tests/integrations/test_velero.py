@@ -15,7 +15,7 @@ import boto3
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.store.access import LABEL
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.local import InCluster
-from neighbours.world import HERE
+from integrations.world import HERE
 from support import backup_store, pki
 from support.acme import free_ports
 from support.go import program

@@ -16,7 +16,7 @@ import shutil
 
 import pytest
 import yaml
-from strangers.project import HERE, Project, configure
+from sample_apps.project import HERE, Project, configure
 from support import go
 from support.waiting import until
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.k
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from neighbours.flux import LOGIN, NAMESPACE, running_flux
+from integrations.flux import LOGIN, NAMESPACE, running_flux
 from support import pulling, web
 from support.packages import packaged
 from support.tree import CHECKOUT, load_yaml
@@ -50,7 +50,7 @@ def flux(world, tmp_path_factory):
         with running_flux(world, tmp_path_factory.mktemp("flux")) as running:
             yield running
     finally:
-        # An environment that has received a promotion would keep its services from the tests of other neighbours.
+        # An environment that has received a promotion would keep its services from the tests of other integrations.
         for document in store.read():
             old = next((each for each in before if (each.group, each.name) == (document.group, document.name)), None)
             if old is None:

@@ -21,7 +21,7 @@ from typing import Any
 
 import pytest
 import yaml
-from neighbours.world import HERE, World
+from integrations.world import HERE, World
 from support import actions, pki
 from support.playbooks import ansible_playbook
 from support.waiting import until

@@ -17,7 +17,7 @@ import shutil
 
 import pytest
 import yaml
-from strangers.project import Project, configure
+from sample_apps.project import Project, configure
 from support.own_manifests import BOARD, MARKET, thing
 from support.waiting import until
 

@@ -11,7 +11,7 @@ import shlex
 import shutil
 from contextlib import contextmanager
 
-from strangers.project import HERE, Project, configure
+from sample_apps.project import HERE, Project, configure
 
 project = Project("news", "slipway-strangers-news")
 types = project.types
