@@ -19,7 +19,7 @@
 
     - name: Cache how ./slipway reaches the environment
       slipway.platform.inventory_cache:
-        home: "{{ slipway.home }}"
+        state_backend: "{{ slipway.state_backend }}"
         path: "{{ door }}"
         policy: "{{ __promotion.policy }}"
         services: "{{ __read | list or slipway_services | map(attribute='name') }}"
@@ -39,7 +39,7 @@
 
     - name: Write the kubeconfig
       slipway.platform.kubeconfig:
-        home: "{{ slipway.home }}"
+        state_backend: "{{ slipway.state_backend }}"
         path: "{{ path | default(slipway_state_dir ~ '/access.kubeconfig') }}"
       register: __access
 

@@ -5,7 +5,7 @@
 # It only reads the cluster, except for the probes (active tests) that you name.
 # Exit status: 2 if an item fails, or with strict=true if one is unknown; otherwise 0.
 # vars/audit.yml sets __audit_inventory (whether the inventory is read), __audit_name and __audit_answers.
-# tasks/operations/audit_environment.yml sets __slipway_audited.
+# tasks/operations/audit_environment.yml sets __audited.
 - name: Audit the cluster
   hosts: localhost
   gather_facts: false
@@ -15,7 +15,7 @@
     slipway_reads: true
     # `probes` is a list, or a text with commas.
     __probes: "{{ probes | default([]) }}"
-    __slipway_probes: "{{ __probes.split(',') | map('trim') | select if __probes is string else __probes }}"
+    __probe_names: "{{ __probes.split(',') | map('trim') | select if __probes is string else __probes }}"
     __kubeconfig: "{{ slipway.kubeconfig if __audit_inventory else kubeconfig | default(lookup('ansible.builtin.env', 'KUBECONFIG')) }}"
     # In Jinja, `namespace` is a built-in function, so only a lookup finds the variable of that name.
     __namespace: "{{ lookup('ansible.builtin.vars', 'namespace', default=[slipway_namespace] if __audit_inventory else []) }}"
@@ -45,8 +45,8 @@
         context: "{{ context | default('') }}"
         namespaces: "{{ namespaces | default(__namespace) }}"
         name: "{{ __audit_name }}"
-        environment: "{{ __slipway_audited | default({}) }}"
-        probes: "{{ __slipway_probes }}"
+        environment: "{{ __audited | default({}) }}"
+        probes: "{{ __probe_names }}"
         # The folder with the team's answers. The default folder need not exist.
         answers: "{{ __audit_answers if answers is defined or (__audit_inventory and __audit_answers is directory) else omit }}"
         directory: "{{ output | default(slipway_state_dir ~ '/reports' if __audit_inventory else '.slipway/audit') }}"

@@ -18,7 +18,7 @@
   tasks:
     - name: Create a restore point
       slipway.platform.backup_save:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         service: "{{ service | default('') }}"
         resource: "{{ resource | default('') }}"
         point: "{{ point | default('') }}"
@@ -32,7 +32,7 @@
 
     - name: List the restore points
       slipway.platform.backup_info:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         service: "{{ service | default('') }}"
         resource: "{{ resource | default('') }}"
       when: slipway_reads or not ansible_check_mode # a check ends with what it would save

@@ -5,7 +5,7 @@
 # Exit status: 0 if no certificate is worse than a warning, 3 if one could not be checked, 2 if one is critical or expired, or if a task failed.
 # Without the callback exit_status, 2 takes the place of 3.
 # vars/certificates.yml sets the variables __certificates_* that this file does not. tasks/state/lease.yml sets
-# __slipway_lease, and tasks/state/read_results.yml sets __slipway_returned.
+# __lease, and tasks/state/read_results.yml sets __slipway_returned.
 - name: Read the certificates of servers
   hosts: all
   gather_facts: false
@@ -95,7 +95,7 @@
       ansible.builtin.include_tasks: tasks/operations/renew.yml
       when:
         - renew is defined
-        - not __slipway_lease.asleep | default(__slipway_returned.asleep) | default('') or renew | string == 'all' or __certificates_renewal.due | length > 0
+        - not __lease.asleep | default(__slipway_returned.asleep) | default('') or renew | string == 'all' or __certificates_renewal.due | length > 0
 
     - name: Ensure the certificates' metrics for alerts
       slipway.platform.k8s_apply:

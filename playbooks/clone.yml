@@ -7,7 +7,7 @@
   vars_files: [vars.yml]
   module_defaults:
     slipway.platform.backup_clone:
-      site: "{{ lookup('slipway.platform.site') }}"
+      environment: "{{ lookup('slipway.platform.backup_environment') }}"
       source: "{{ lookup('ansible.builtin.vars', 'from', default='') }}"
       settings: "{{ slipway_clone | default({}, true) }}"
       project_dir: "{{ slipway_project_dir }}"
@@ -42,7 +42,7 @@
 
     - name: Replace the live data, and keep it
       slipway.platform.backup_copy:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         name: "{{ __clone.name }}"
         step: swap
       when: not ansible_check_mode

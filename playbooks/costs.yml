@@ -2,7 +2,7 @@
 # ansible-playbook playbooks/costs.yml -i prod [-e days=7]
 # Shows what each service requests, uses and costs, with advice as lines to paste. It changes nothing.
 # The callback slipway.platform.report writes the same as a page: .slipway/<environment>/reports/costs.html.
-# tasks/checks/estimate.yml sets __slipway_estimate.
+# tasks/checks/estimate.yml sets __estimate.
 - name: Show the costs
   hosts: all
   gather_facts: false
@@ -21,7 +21,7 @@
     - name: Estimate the costs besides the nodes
       ansible.builtin.import_tasks: tasks/checks/estimate.yml
       vars:
-        __slipway_estimate_shown: false
+        __shows_estimate: false
       when: slipway.on_aws
 
     - name: Show requests, use, advice and costs
@@ -41,6 +41,6 @@
         cloudwatch: "{{ slipway.aws | combine({'cluster': slipway.observability_cluster.name}) if __in_cloudwatch else omit }}"
         days: "{{ days | default(omit) }}"
         prices: "{{ slipway_prices | default(omit, true) }}"
-        estimate: "{{ __slipway_estimate if slipway.on_aws else omit }}"
+        estimate: "{{ __estimate if slipway.on_aws else omit }}"
       vars:
         __in_cloudwatch: "{{ slipway.observability_provider == 'aws' and slipway.observability_profile != 'off' }}"

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/delete.yml -i local -e database=orders-db [-e volume=orders-files] [-e copy=old261201100000] [-e confirm=prod]
 # Deletes a database or a volume that no service uses, or the old data that a restore has kept, for good. site.yml and status.yml name those.
-# tasks/deploy/unused_data.yml sets __slipway_unused.
+# tasks/deploy/unused_data.yml sets __unused.
 - name: Delete unused data
   hosts: all
   gather_facts: false
@@ -25,7 +25,7 @@
 
     - name: Check that the kept copy exists
       slipway.platform.backup_copy: &copy
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         name: "{{ copy }}"
         step: delete
       check_mode: true
@@ -34,15 +34,15 @@
 
     - name: Check that data is named
       ansible.builtin.assert:
-        that: __slipway_unused.objects | length > 0 or copy is defined
-        fail_msg: "add -e database=<name> or -e volume=<name>; unused: {{ __slipway_unused.unused | map(attribute='name') | join(', ') or 'nothing' }}"
+        that: __unused.objects | length > 0 or copy is defined
+        fail_msg: "add -e database=<name> or -e volume=<name>; unused: {{ __unused.unused | map(attribute='name') | join(', ') or 'nothing' }}"
         quiet: true
 
     - name: Ask first, and record the change
       ansible.builtin.import_tasks: tasks/operations/confirmation.yml
       vars:
         __confirmation_action: >-
-          delete the unused data {{ (__slipway_unused.objects | map(attribute='name') + ([copy] if copy is defined else [])) | join(' and ') }}
+          delete the unused data {{ (__unused.objects | map(attribute='name') + ([copy] if copy is defined else [])) | join(' and ') }}
 
     - name: Delete the data
       ansible.builtin.import_tasks: tasks/deploy/unused_data.yml

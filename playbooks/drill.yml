@@ -27,7 +27,7 @@
 
         - name: Give the Lease back
           slipway.platform.lease:
-            home: "{{ slipway.home }}"
+            state_backend: "{{ slipway.state_backend }}"
             state: released
 
   tasks:
@@ -45,8 +45,8 @@
 
     - name: Restore, compare and start
       slipway.platform.backup_drill:
-        site: "{{ lookup('slipway.platform.site') }}"
-        home: "{{ slipway.home }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
+        state_backend: "{{ slipway.state_backend }}"
         namespace: "{{ slipway.namespaces.backup }}-drill"
         own_namespaces: "{{ slipway.namespaces.values() | list + slipway.charts | map(attribute='namespace') | list }}"
         candidates: "{{ __admitted.candidates | default({}) }}"

@@ -7,8 +7,8 @@
   vars_files: [vars.yml]
   module_defaults:
     slipway.platform.backup_region:
-      site: "{{ lookup('slipway.platform.site') }}"
-      home: "{{ slipway.home }}"
+      environment: "{{ lookup('slipway.platform.backup_environment') }}"
+      state_backend: "{{ slipway.state_backend }}"
       zones: "{{ eks_zones | default([]) }}"
   vars:
     slipway_stage: failover
@@ -16,7 +16,7 @@
     - name: Check that no setting is missing
       ansible.builtin.import_tasks: tasks/preflight/settings.yml
       vars:
-        __slipway_checks:
+        __further_checks:
           - that: "{{ service is not defined and resource is not defined and ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0 }}"
             otherwise: "a failover moves the whole environment: leave out --tags, --skip-tags, -e service and -e resource"
       tags: always

@@ -42,7 +42,7 @@
 
     - name: Record the old data, so that it can return
       slipway.platform.backup_copy:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         name: "{{ __loaded.kept }}"
         database: "{{ __loaded.database }}"
         step: record

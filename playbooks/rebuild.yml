@@ -10,10 +10,10 @@
   module_defaults:
     group/slipway.platform.aws: "{{ slipway.aws }}"
     slipway.platform.backup_rebuild:
-      site: "{{ lookup('slipway.platform.site') }}"
-      home: "{{ slipway.home }}"
+      environment: "{{ lookup('slipway.platform.backup_environment') }}"
+      state_backend: "{{ slipway.state_backend }}"
       plan: "{{ __rebuild.plan | default({}) }}"
-      scope: "{{ __slipway_scope }}"
+      scope: "{{ __scope }}"
       services: "{{ slipway_services }}"
   vars:
     slipway_stage: rebuild
@@ -72,26 +72,26 @@
 
     - name: Ensure Istio before the gateway joins the mesh
       ansible.builtin.include_tasks: tasks/charts.yml
-      vars: {__slipway_charts_only: "{{ slipway.mesh.first }}"}
+      vars: {__only_charts: "{{ slipway.mesh.first }}"}
       when: slipway.mesh.first | length > 0
 
     - name: Ensure the gateway
       ansible.builtin.import_tasks: tasks/ingress.yml
-      vars: {__slipway_records: "{{ 'keep' if __rebuild.plan.fresh else 'add' }}"}
+      vars: {__dns_records: "{{ 'keep' if __rebuild.plan.fresh else 'add' }}"}
 
     - name: Ensure the PostgreSQL databases
       ansible.builtin.import_tasks: tasks/postgres.yml
       vars:
-        __slipway_postgres_restore: >-
+        __database_restore: >-
           {{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}
 
     - name: Check the isolation of logins
       ansible.builtin.import_tasks: tasks/checks/logins.yml
 
     - name: Ensure the other servers
-      ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
+      ansible.builtin.include_tasks: "{{ __tasks }}/{{ __server_type }}.yml"
       loop: "{{ slipway.servers }}"
-      loop_control: {loop_var: __slipway_server}
+      loop_control: {loop_var: __server_type}
 
     - name: Ensure the secrets
       ansible.builtin.import_tasks: tasks/secrets.yml
@@ -135,8 +135,8 @@
 
     - name: Note the new region in the backup storage
       slipway.platform.backup_region:
-        site: "{{ lookup('slipway.platform.site') }}"
-        home: "{{ slipway.home }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
+        state_backend: "{{ slipway.state_backend }}"
         step: move
         zones: "{{ eks_zones }}"
       when: __failover is defined
@@ -145,7 +145,7 @@
     - name: Move the DNS records
       ansible.builtin.include_tasks: tasks/ingress.yml
       vars:
-        __slipway_records: replace
+        __dns_records: replace
       when: __rebuild.plan.fresh and ingress_provider == 'aws'
 
     - name: Ensure the backups

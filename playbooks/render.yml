@@ -19,7 +19,7 @@
     slipway_offline: true
     slipway_needs: [cluster_result, registry_result, postgres_result, secrets_result, ingress_result]
     # The options of the command line override those of the inventory.
-    __tree: "{{ slipway_tree | default({}) | combine(__tree_typed | dict2items | selectattr('value') | items2dict) }}"
+    __gitops: "{{ slipway_tree | default({}) | combine(__tree_typed | dict2items | selectattr('value') | items2dict) }}"
     __tree_typed:
       path: "{{ path | default('') }}"
       controller: "{{ controller | default('') }}"
@@ -34,7 +34,7 @@
 
     - name: Check that the folder is named
       ansible.builtin.assert:
-        that: __tree.path is defined
+        that: __gitops.path is defined
         fail_msg: "name the folder for the manifests, such as a clone of the repository that the cluster reads: -e path=../cluster-config"
         quiet: true
 

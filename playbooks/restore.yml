@@ -29,24 +29,24 @@
   tasks:
     - name: Restore beside the live data, and compare
       slipway.platform.backup_restore:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         service: "{{ service }}"
         resource: "{{ resource | default('') }}"
         to: "{{ to | default('') | string }}"
         damaged: "{{ damaged | default(false) }}"
         keep_version: "{{ keep_version | default(false) }}"
-        gitops: "{{ slipway.tree | length > 0 }}"
+        gitops: "{{ slipway.gitops | length > 0 }}"
       register: __swap
 
     - name: Ask first, and swap
       when: not ansible_check_mode
       module_defaults:
         slipway.platform.backup_copy:
-          site: "{{ lookup('slipway.platform.site') }}"
+          environment: "{{ lookup('slipway.platform.backup_environment') }}"
           name: "{{ __swap.name }}"
         slipway.platform.deployed_admit:
           store: "{{ slipway.store }}"
-          scope: "{{ __slipway_scope }}"
+          scope: "{{ __scope }}"
           admission: "{{ slipway.admission }}"
       block:
         - name: Check that no image of the earlier version is rejected
@@ -68,14 +68,14 @@
               slipway.platform.deployed_publish:
                 step: before
                 store: "{{ slipway.store }}"
-                scope: "{{ __slipway_scope }}"
+                scope: "{{ __scope }}"
                 revision: "{{ __swap.revision }}"
 
             - name: Release the earlier version
               slipway.platform.backup_copy:
                 step: version
                 revision: "{{ __swap.revision }}"
-                author: "{{ requester | default(__slipway_user) }}"
+                author: "{{ requester | default(__user_name) }}"
 
         - name: Replace the live data, and keep it
           slipway.platform.backup_copy:

@@ -12,23 +12,23 @@
     __save_required: false
     slipway_needs: [cluster_result]
     # The modules refuse "", but would treat a null as an option that is not set.
-    __slipway_revision: "{{ '' if revision | default('') is none else revision | default('previous') }}"
+    __revision: "{{ '' if revision | default('') is none else revision | default('previous') }}"
   module_defaults:
     slipway.platform.deployed_admit:
       store: "{{ slipway.store }}"
-      scope: "{{ __slipway_scope }}"
+      scope: "{{ __scope }}"
       admission: "{{ slipway.admission }}"
-      revision: "{{ __slipway_revision }}"
+      revision: "{{ __revision }}"
     slipway.platform.release:
       kubeconfig: "{{ slipway.kubeconfig }}"
       name: "{{ slipway_namespace }}"
       namespace: "{{ slipway_namespace }}"
-      revision: "{{ __slipway_revision }}"
+      revision: "{{ __revision }}"
       psql: "{{ slipway.psql }}"
       ask:
         gateway: "{{ ingress_result | default({}) }}"
         tools: "{{ slipway.tools }}"
-      author: "{{ requester | default(__slipway_user) }}"
+      author: "{{ requester | default(__user_name) }}"
       migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
@@ -36,7 +36,7 @@
 
     - name: Check that the environment does not use GitOps
       ansible.builtin.assert:
-        that: slipway.tree | length == 0
+        that: slipway.gitops | length == 0
         fail_msg: >-
           {{ slipway_environment }} uses GitOps (slipway_tree), whose controller would undo this; return to an earlier version with:
           {{ lookup('slipway.platform.playbook_command', 'promote', rollback=true, version='<the version before>') }}
@@ -53,7 +53,7 @@
           slipway.platform.release:
           check_mode: true
 
-        # A skipped import would overwrite __slipway_lease.
+        # A skipped import would overwrite __lease.
         - name: Take the Lease over
           ansible.builtin.include_tasks: tasks/state/lease.yml
 
@@ -64,8 +64,8 @@
       slipway.platform.deployed_publish:
         step: before
         store: "{{ slipway.store }}"
-        scope: "{{ __slipway_scope }}"
-        revision: "{{ __slipway_revision }}"
+        scope: "{{ __scope }}"
+        revision: "{{ __revision }}"
 
     - name: Roll back
       block:
@@ -73,18 +73,18 @@
           ansible.builtin.include_tasks: tasks/sleep/waking.yml
           vars:
             __sleep_databases_only: true
-          when: __slipway_lease.asleep | default('') | length > 0
+          when: __lease.asleep | default('') | length > 0
 
         - name: Roll back the release
           slipway.platform.release:
-          register: __slipway_rollback
+          register: __rollback
       always:
         - name: Tell the registry what runs
           ansible.builtin.import_tasks: tasks/deploy/publish_deployed.yml
 
         - name: Wake the rest of the environment
           ansible.builtin.include_tasks: tasks/sleep/waking.yml
-          when: __slipway_lease.asleep | default('') | length > 0
+          when: __lease.asleep | default('') | length > 0
 
     - name: Remove the images of ended releases from those that the cluster admits
       ansible.builtin.import_tasks: tasks/deploy/admission.yml
@@ -94,7 +94,7 @@
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ __slipway_rollback.summary }}"
+        msg: "{{ __rollback.summary }}"
       vars: {__slipway_check_mode_message: true}
 
     - name: Save the secrets and records

@@ -48,12 +48,12 @@
             release_scope: {rejections: "{{ __promotion.rejections }}"}
             release_rollout: "{{ rollout | default('') }}"
             release_only: "{{ [service] if service is defined else [] }}"
-            release_rollout_by: "{{ requester | default(__slipway_user) }}"
+            release_rollout_by: "{{ requester | default(__user_name) }}"
           tags: release
       always:
         - name: Tell the registry what runs
           ansible.builtin.import_tasks: tasks/deploy/publish_deployed.yml
-          when: slipway.tree | length == 0 and rollout | default('') != 'pause'
+          when: slipway.gitops | length == 0 and rollout | default('') != 'pause'
 
     - name: Remove the images of ended releases from those that the cluster admits
       ansible.builtin.import_tasks: tasks/deploy/admission.yml

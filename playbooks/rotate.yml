@@ -27,7 +27,7 @@
         store_namespace: "{{ slipway.namespaces.store }}"
         administrator: "{{ postgres_result.psql.administrator | default(omit) }}"
         services: "{{ [service] if service is defined else [] }}"
-      register: __slipway_rotation
+      register: __rotation
 
     - name: Give the secret store the new passwords
       ansible.builtin.import_tasks: tasks/operations/mirror_logins.yml
@@ -37,7 +37,7 @@
         msg: >-
           {{ item.secret }}: {{ item.login }}, version {{ item.version }},
           {{ 'would get a new password' if ansible_check_mode else item.steps | join(', ') ~ ' in ' ~ item.seconds ~ ' s' }}
-      loop: "{{ __slipway_rotation.rotated }}"
+      loop: "{{ __rotation.rotated }}"
       loop_control:
         label: "{{ item.secret }}"
       vars: {__slipway_check_mode_message: true}

@@ -26,7 +26,7 @@
     slipway_results: [secrets_result]
     slipway_reads: "{{ list | default(false) | bool }}"
     __unsets: "{{ unset | default(false) | bool }}"
-    __slipway_deliverable: "{{ (__imported if dotenv is defined else __found).deliverable }}"
+    __deliverable: "{{ (__imported if dotenv is defined else __found).deliverable }}"
     __reaches_pods: "{{ secrets_result is defined and not __set.waits }}"
     __delivers: "{{ __reaches_pods and not ansible_check_mode }}"
   pre_tasks:

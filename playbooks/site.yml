@@ -112,7 +112,7 @@
     # A pod that ran before Istio would lose its connections when it joins.
     - name: Ensure Istio before the gateway joins the mesh
       ansible.builtin.include_tasks: tasks/charts.yml
-      vars: {__slipway_charts_only: "{{ slipway.mesh.first }}"}
+      vars: {__only_charts: "{{ slipway.mesh.first }}"}
       when: slipway.mesh.first | length > 0 and not ingress_result.mesh | default(false)
       tags: charts
 
@@ -210,7 +210,7 @@
         # A service that fails may only show that the pod network is broken. The role kind has set __kind_cluster.
         - name: Check the pod network
           ansible.builtin.include_tasks: tasks/kind.yml
-          vars: {__slipway_entry_point: network}
+          vars: {__kind_tasks: network}
           when: __answers | map(attribute='fails') is any and __kind_cluster is defined
           tags: kind
 

@@ -32,7 +32,7 @@
     # First without the Lease, since most runs of a schedule have nothing to do.
     - name: Check the sleep schedule
       slipway.platform.environment_sleep: &hours
-        home: "{{ slipway.home }}"
+        state_backend: "{{ slipway.state_backend }}"
         setting: "{{ slipway.sleep.options.setting }}"
       register: __sleep_hours
       when: __scheduled

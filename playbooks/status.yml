@@ -19,8 +19,8 @@
 
     - name: Show the status
       slipway.platform.environment_status:
-        site: "{{ lookup('slipway.platform.site') }}"
-        home: "{{ slipway.home | default(omit, true) }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
+        state_backend: "{{ slipway.state_backend | default(omit, true) }}"
         directory: "{{ slipway_state_dir }}"
         ledger: "{{ __promotion.ledger }}"
         policy: "{{ __promotion.policy }}"
@@ -30,7 +30,7 @@
         destination: "{{ __promotion.to }}"
         ca_file: "{{ __promotion.ca_file }}"
         auth_file: "{{ __promotion.auth_file }}"
-        tree: "{{ slipway.tree }}"
+        gitops: "{{ slipway.gitops }}"
         server_namespaces: "{{ slipway.server_namespaces }}"
         asleep: "{{ __slipway_returned.asleep | length > 0 }}"
         limited: "{{ __slipway_returned.limited }}"

@@ -11,28 +11,28 @@ ansible_become: false
 ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 # The person who runs the playbook.
-__slipway_user: "{{ lookup('ansible.builtin.env', 'USER') or lookup('ansible.builtin.pipe', 'id -un') }}"
+__user_name: "{{ lookup('ansible.builtin.env', 'USER') or lookup('ansible.builtin.pipe', 'id -un') }}"
 
 # The callback that writes pages. Without it, -e report=FILE would have no effect.
-__slipway_reports:
+__writes_reports:
   that: "{{ report is not defined or 'slipway.platform.report' in lookup('ansible.builtin.config', 'CALLBACKS_ENABLED') }}"
   otherwise: "enable slipway.platform.report in ansible.cfg (callbacks_enabled): without it, no report is written"
 
 # The options of environment_sleep.
-__slipway_sleep: "{{ slipway.sleep.options | combine({'home': slipway.home}) }}"
+__sleep_options: "{{ slipway.sleep.options | combine({'state_backend': slipway.state_backend}) }}"
 
 # Registries, policy and ledger, from the inventory's promotion_*.
 __promotion: "{{ lookup('slipway.platform.promotion', 'settings') }}"
 # The key that signs: promotion_signer, or -e signer=ada [-e key=FILE]. Its password comes from SLIPWAY_KEY_PASSWORD.
 __signer: "{{ lookup('slipway.platform.promotion', 'signer', owner=__signs | default('')) }}"
 # The option scope of the steps deployed_*, which keep promoted services as they are, and rejected images from users.
-__slipway_scope: >-
+__scope: >-
   {{ lookup('slipway.platform.promotion', 'scope',
             purpose=__scope_purpose | default(''), tag=__release_tag | default('')) }}
 
 # A takeover ends another run, so a playbook first makes sure that its rollback is allowed.
 __takes_lease: >-
-  {{ slipway.home | length > 0 and not __slipway_lease.held | default(false)
+  {{ slipway.state_backend | length > 0 and not __lease.held | default(false)
      and not (ansible_check_mode or slipway_reads | default(false) or take_over | default(false) | bool) }}
 # Open questions in a score.yaml stop a release, but no rollback or repair.
 __refuses_questions: >-

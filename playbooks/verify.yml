@@ -14,7 +14,7 @@
     __if_asleep: wakes
     slipway_needs: [cluster_result, registry_result, ingress_result, release_result]
     __services: "{{ slipway.services | selectattr('name', 'eq', service) if service is defined else slipway.services }}"
-    __unfinished: "{{ slipway.tree | length == 0 and __running.revisions[-1:] | map(attribute='status') == ['pending'] }}"
+    __unfinished: "{{ slipway.gitops | length == 0 and __running.revisions[-1:] | map(attribute='status') == ['pending'] }}"
     __synced: "{{ __running.synced | union(__afterwards.synced) | sort }}"
   pre_tasks:
     - name: Check everything, take the Lease, and read the services
@@ -32,14 +32,14 @@
     - name: Wait for the cluster to run what is committed
       slipway.platform.gitops_info:
         kubeconfig: "{{ slipway.kubeconfig }}"
-        tree: "{{ slipway.tree }}"
+        gitops: "{{ slipway.gitops }}"
         environment: "{{ slipway_environment }}"
         namespace: "{{ slipway_namespace }}"
         services: "{{ __services | map(attribute='name') | select('in', release_result.services) }}"
         recorded: "{{ release_result.services }}"
         wait: "{{ deadline | default(600) }}"
       register: __pulled
-      when: slipway.tree | length > 0
+      when: slipway.gitops | length > 0
 
     - name: Tell the registry what runs
       ansible.builtin.import_tasks: tasks/deploy/publish_deployed.yml
@@ -51,7 +51,7 @@
         quiet: true
       vars:
         __stands: "{{ __pulled.findings | slipway.platform.printable }}"
-      when: slipway.tree | length > 0
+      when: slipway.gitops | length > 0
 
     # The saved result can be outdated: rollbacks, rollouts and other machines change the release, too.
     - name: Read the running release
@@ -82,7 +82,7 @@
         - name: Attach the service specs to the images
           slipway.platform.deployed_attach:
             store: "{{ slipway.store }}"
-            scope: "{{ __slipway_scope }}"
+            scope: "{{ __scope }}"
             services: "{{ slipway.services }}"
             images: "{{ __verified | map(attribute='images') | flatten }}"
           register: __described
@@ -108,7 +108,7 @@
     # Backups belong to the environment, so they are no part of the verdict about an image.
     - name: Show the age of the last backups and drill
       slipway.platform.backup_status:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
       register: __backup_status
 
     - name: Show the result

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/wake.yml -i dev
 # Starts the databases, services and scheduled jobs that sleep.yml has stopped, and waits until they are ready. Changes nothing if the environment is awake.
-# tasks/state/lease.yml sets __slipway_lease, and tasks/state/read_results.yml sets __slipway_returned.
+# tasks/state/lease.yml sets __lease, and tasks/state/read_results.yml sets __slipway_returned.
 - name: Wake the environment
   hosts: all
   gather_facts: false
@@ -20,4 +20,4 @@
   tasks:
     - name: Wake the environment
       ansible.builtin.include_tasks: tasks/sleep/waking.yml
-      when: __slipway_lease.asleep | default(__slipway_returned.asleep) | length > 0
+      when: __lease.asleep | default(__slipway_returned.asleep) | length > 0

@@ -28,6 +28,6 @@
     - name: Empty the results of the removed servers
       slipway.platform.results:
         directory: "{{ slipway_state_dir }}/results"
-        home: "{{ slipway.home | default(omit, true) }}"
+        state_backend: "{{ slipway.state_backend | default(omit, true) }}"
         values: "{{ {item: {}} }}"
       loop: "{{ __emptied | product(['_result']) | map('join') | select('in', slipway.server_results) }}"

@@ -20,7 +20,7 @@
   vars:
     backup_settings: "{{ slipway.backups }}"
     backup_registry: "{{ slipway.registry }}"
-    backup_site: "{{ lookup('slipway.platform.site') }}"
+    backup_site: "{{ lookup('slipway.platform.backup_environment') }}"
     backup_namespace: "{{ slipway.namespaces.backup }}"
     backup_chart_namespaces: "{{ slipway.velero.namespaces }}"
     backup_files: "{{ slipway.saves_files }}"

@@ -1,5 +1,5 @@
 ---
-# Calls the role charts. The caller may set __slipway_charts_only to install only some charts, ahead of the others.
+# Calls the role charts. The caller may set __only_charts to install only some charts, ahead of the others.
 - name: Ensure the charts
   ansible.builtin.include_role:
     name: slipway.platform.charts
@@ -7,7 +7,7 @@
   vars:
     charts_kubeconfig: "{{ slipway.kubeconfig }}"
     charts_wanted: "{{ slipway.charts }}"
-    charts_only: "{{ __slipway_charts_only | default([]) }}"
+    charts_only: "{{ __only_charts | default([]) }}"
     charts_namespace: "{{ slipway.namespaces.charts }}"
     charts_client_namespaces: "{{ slipway.charts_clients }}"
   tags: charts
@@ -15,8 +15,8 @@
 - name: Ensure that Flux pulls the GitOps repository
   slipway.platform.flux_sync:
     kubeconfig: "{{ slipway.kubeconfig }}"
-    tree: "{{ slipway.tree }}"
+    gitops: "{{ slipway.gitops }}"
     environment: "{{ slipway_environment }}"
     namespace: "{{ slipway_namespace }}"
-  when: slipway.conditions.installs_flux and __slipway_charts_only is not defined
+  when: slipway.conditions.installs_flux and __only_charts is not defined
   tags: charts

@@ -1,5 +1,5 @@
 ---
-# Calls the role kind. The caller may set __slipway_entry_point to run another of the role's task files.
+# Calls the role kind. The caller may set __kind_tasks to run another of the role's task files.
 - name: Start building the platform's images for a new cluster
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/prefetch.yml"
   when: kind_result is not defined and not ansible_check_mode
@@ -8,7 +8,7 @@
 - name: Ensure the kind cluster
   ansible.builtin.import_role:
     name: slipway.platform.kind
-    tasks_from: "{{ __slipway_entry_point | default('main') }}"
+    tasks_from: "{{ __kind_tasks | default('main') }}"
     public: false
     rolespec_validate: false
   vars:

@@ -1,5 +1,5 @@
 ---
-# Calls the role postgres. checks/score.yml sets __slipway_score, and rebuild.yml sets __slipway_postgres_restore.
+# Calls the role postgres. checks/score.yml sets __slipway_score, and rebuild.yml sets __database_restore.
 - name: Choose the RDS instance
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/rds_name.yml"
   when: postgres_provider == 'rds'
@@ -25,6 +25,6 @@
     postgres_network: "{{ slipway.network if postgres_provider == 'rds' else {} }}"
     postgres_ca_file: "{{ slipway.state_dir }}/rds/ca.crt"
     postgres_backups: "{{ slipway.backups }}"
-    postgres_restore: "{{ __slipway_postgres_restore | default({}) }}"
+    postgres_restore: "{{ __database_restore | default({}) }}"
     postgres_tags: "{{ slipway.tags }}"
   tags: postgres

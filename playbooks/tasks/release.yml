@@ -1,7 +1,7 @@
 ---
 # Calls the role release, which sets __release and __release_leaving. The caller sets release_services and
-# release_images; the play may set __applies_score, and render.yml sets __tree. Check mode only shows the changes.
-# promote/plan.yml sets __plan, and vars.yml sets __signer, __slipway_scope and __slipway_user.
+# release_images; the play may set __applies_score, and render.yml sets __gitops. Check mode only shows the changes.
+# promote/plan.yml sets __plan, and vars.yml sets __signer, __scope and __user_name.
 - name: Release the services
   tags: release
   block:
@@ -28,12 +28,12 @@
         # verify.yml has a switch of the same name. The way back to an earlier version needs no steps.
         release_rollout: >-
           {{ rollout if rollout | default('') in ['pause', 'resume', 'abort', 'full'] else 'full' if rollback | default(false) | bool else '' }}
-        release_rollout_by: "{{ requester | default(__slipway_user) if release_rollout else '' }}"
-        release_author: "{{ __plan.plan.requester | default(requester) | default(__slipway_user) }}"
+        release_rollout_by: "{{ requester | default(__user_name) if release_rollout else '' }}"
+        release_author: "{{ __plan.plan.requester | default(requester) | default(__user_name) }}"
         release_store: "{{ slipway.store }}"
         # Nothing may keep a rollback waiting.
         release_backups: >-
-          {{ lookup('slipway.platform.site') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
+          {{ lookup('slipway.platform.backup_environment') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
         release_migrate_again: "{{ slipway.migrate_again }}"
         release_migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
         release_psql: "{{ slipway.psql }}"
@@ -41,7 +41,7 @@
         release_links: "{{ slipway.follows_links }}"
         release_undo: "{{ not rollback | default(false) | bool }}"
         release_restoring: "{{ rollback | default(false) | bool or not __applies_score | default(false) }}"
-        release_scope: "{{ __slipway_scope }}"
+        release_scope: "{{ __scope }}"
         release_admission: "{{ slipway.admission }}"
         release_mesh: "{{ slipway.mesh.release }}"
         release_patches: "{{ slipway.patches.services }}"
@@ -51,10 +51,10 @@
         release_zone_spread: "{{ 'required' if slipway.cluster.zones | default([]) else 'preferred' }}"
         release_shared_storage_class: "{{ slipway.cluster.shared_storage_class | default('') }}"
         release_pull_secret_file: "{{ registry_result.pull_secret_file }}"
-        release_tree: "{{ __tree | default(slipway.tree) }}"
+        release_tree: "{{ __gitops | default(slipway.gitops) }}"
         release_tree_charts: "{{ slipway.charts | selectattr('pulled', 'defined') if release_tree else [] }}"
         # render.yml changes nothing in the cluster.
-        release_flagger: "{{ slipway.flagger | combine({} if __tree is defined else {'kubeconfig': slipway.kubeconfig}) }}"
+        release_flagger: "{{ slipway.flagger | combine({} if __gitops is defined else {'kubeconfig': slipway.kubeconfig}) }}"
         release_tree_objects: >-
           {{ secrets_result.objects | default(undef('deliver the secrets again first, with `site.yml --tags secrets`: an earlier release of Slipway did not keep
           the manifests of that') if release_tree and secrets_result.provider | default('') == 'aws' else []) }}
@@ -68,7 +68,7 @@
     - name: Tell the registry what runs
       ansible.builtin.import_tasks: "{{ __tasks }}/deploy/publish_deployed.yml"
       when:
-        - __tree | default(slipway.tree) | length == 0
+        - __gitops | default(slipway.gitops) | length == 0
         - __signer | length > 0 or promotion_moving_tags is defined or __release_leaving.published | default([]) != []
 
 - name: Check the autoscalers

@@ -1,6 +1,6 @@
 ---
 # Calls the role secrets. checks/score.yml sets __slipway_score.
-# secret.yml sets __slipway_deliverable: the secrets that have a value.
+# secret.yml sets __deliverable: the secrets that have a value.
 - name: Ensure the secrets
   ansible.builtin.import_role:
     name: slipway.platform.secrets
@@ -13,7 +13,7 @@
     secrets_kubeconfig: "{{ slipway.kubeconfig }}"
     secrets_store_namespace: "{{ slipway.namespaces.store }}"
     secrets_operator_namespace: "{{ slipway.namespaces.operator }}"
-    secrets_wanted: "{{ __slipway_deliverable | default(slipway_secrets + __slipway_score.resources.secret) }}"
+    secrets_wanted: "{{ __deliverable | default(slipway_secrets + __slipway_score.resources.secret) }}"
     secrets_waiting_dir: "{{ slipway.secret_store.waiting_dir }}"
     secrets_deliveries: "{{ slipway.bindings }}"
     secrets_prefix: "{{ slipway.secret_store.prefix }}"

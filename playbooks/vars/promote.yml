@@ -10,7 +10,7 @@ __applied_roles: "{{ slipway.roles | reject('in', ['image', 'release']) }}"
 __applies_score: true
 __if_asleep: wakes
 __lease_purpose: "{{ ('promote ' ~ version | default('')) | trim }}"
-__lease_required: "{{ not (__provisions or slipway.tree) }}" # a cluster that pulls its state may be out of reach
+__lease_required: "{{ not (__provisions or slipway.gitops) }}" # a cluster that pulls its state may be out of reach
 __needs_ledger: "{{ (plan is defined or __rolls_back) and registry_result is defined }}"
 __only_if_needed: true
 __reads_nodes: true

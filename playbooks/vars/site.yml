@@ -21,7 +21,7 @@ __if_asleep: "{{ 'wakes' if __site_in_cluster else 'goes on' }}"
 __lease_purpose: "a run of {{ 'all roles' if __site_is_whole else __site_roles | join(', ') }}"
 # Earlier stages may create or repair the cluster, and one that pulls its state may be out of reach.
 __lease_required: >-
-  {{ slipway_stage == 'deploy' and __site_roles | intersect(['release', 'backup']) | length > 0 and not slipway.tree }}
+  {{ slipway_stage == 'deploy' and __site_roles | intersect(['release', 'backup']) | length > 0 and not slipway.gitops }}
 __only_if_needed: "{{ __site_is_whole and provision_if_needed | default(deploy_service is defined) | bool }}"
 __provisions_in_cluster: "{{ __site_in_cluster | difference(['release']) | length > 0 }}"
 __reads_nodes: true

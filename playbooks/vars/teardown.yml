@@ -9,8 +9,8 @@ __teardown_alone: "{{ slipway.guest_of | length > 0 and __teardown_with_host is 
 
 # Empty unless the EKS cluster is up. aws.yml registers __teardown_folder (temporary) and __teardown_cluster.
 __teardown_kubeconfig: "{{ __teardown_folder.path ~ '/kubeconfig' if __teardown_cluster.status in ['ACTIVE', 'UPDATING'] else '' }}"
-# slipway.home says where the environment's state and Lease are. This reaches them with the temporary kubeconfig.
-__teardown_state_backend: "{{ slipway.home | combine({'kubeconfig': __teardown_kubeconfig}) }}"
+# slipway.state_backend says where the environment's state and Lease are. This reaches them with the temporary kubeconfig.
+__teardown_state_backend: "{{ slipway.state_backend | combine({'kubeconfig': __teardown_kubeconfig}) }}"
 __teardown_seen:
   purge: "{{ __teardown_purge }}"
   cluster_status: "{{ __teardown_cluster.status }}"

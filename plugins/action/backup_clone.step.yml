@@ -5,7 +5,7 @@ description:
     C(backup_copy) swaps it in.
   - No password or other secret is copied, and the source is only read.
 check_mode: Checks the settings, the masks and the source, and copies nothing.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.backup_environment.parts]
 options:
   source:
     description: Name of the environment that has the data. Its inventory is in C(inventories/) of the project.

@@ -4,7 +4,7 @@ description:
   - Works on the copies that C(backup_restore) and C(backup_clone) make, and on the old data that a swap keeps.
   - Each step can be repeated after an interruption. The run must have the Lease of the environment, except to list.
 check_mode: Checks the name, and changes nothing.
-extends_documentation_fragment: [slipway.platform.site]
+extends_documentation_fragment: [slipway.platform.backup_environment]
 options:
   name:
     description: Name of the swap, which is also that of its old data.

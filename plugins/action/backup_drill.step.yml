@@ -9,7 +9,7 @@ description:
   - It also fails if a check got no answer and none has failed. The outcome is then unknown, and there is nothing to
     record.
 check_mode: Opens the backup storage, and checks claims and secrets. It restores nothing, and returns no outcome.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.state_backend]
 options:
   candidates:
     description:

@@ -7,7 +7,7 @@ description:
   - Removes the CronJobs of parts that are gone, and all of them if backups are off. Their restore points stay in the
     backup storage.
 check_mode: Creates no repository and no CronJob.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.patches]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.patches]
 options:
   namespace:
     description: Namespace that holds the list of the CronJobs. Each CronJob is in the namespace of its data.

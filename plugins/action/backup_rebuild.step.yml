@@ -4,7 +4,7 @@ description:
   - C(playbooks/rebuild.yml) runs the roles between these steps. Each step can be repeated, and none deletes data or a
     backup.
 check_mode: Only the step V(plan) does anything.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.state_backend]
 options:
   step:
     description: The step, in this order.

@@ -3,10 +3,10 @@
 description:
   - C(playbooks/failover.yml) runs these steps around a rebuild. Each can be repeated, and none calls the lost region.
 check_mode: The steps V(leave) and V(move) do nothing, and always report a change.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.state_backend]
 options:
   step:
-    description: The step. For those after V(choose), O(site) and O(home) must name the standby region.
+    description: The step. For those after V(choose), O(environment) and O(state_backend) must name the standby region.
     type: str
     default: check
     choices:

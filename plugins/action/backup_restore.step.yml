@@ -5,7 +5,7 @@ description:
     C(backup_copy) swaps them.
   - If a run with the same options was interrupted during its swap, the step returns that swap.
 check_mode: Shows the state to which each part would return, and restores nothing.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.backup_environment.parts]
 options:
   to:
     description: A moment with its time zone, an age such as V(15m), the name of a restore point or of a kept copy, or

@@ -4,7 +4,7 @@ description:
   - Saves each part, and ends when the restore point is in the backup storage. If a kind of part fails, the others are
     still saved.
 check_mode: Chooses the parts, and saves nothing.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.backup_environment.parts]
 options:
   point:
     description: Name of the restore point; small letters, digits and hyphens. By default, it is made from the time.
@@ -21,7 +21,7 @@ options:
       - Without a pending migration, it does nothing.
     type: list
     elements: dict
-  tree:
+  gitops:
     description:
       - With O(release) and GitOps, the environment's folder in the repository.
       - A migration is then pending if these files lack it.

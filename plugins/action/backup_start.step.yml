@@ -6,7 +6,7 @@ description:
   - On AWS and on an existing cluster, the task then fails unless O(start) or O(snapshot) is given. On the embedded
     cluster it succeeds.
 check_mode: Begins no history.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.state_backend]
 options:
   start:
     description: With V(empty), go on without the data.

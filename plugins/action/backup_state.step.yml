@@ -7,7 +7,7 @@ description:
   - Saves no state of an environment that has lost its secrets or its history of releases, or whose rebuild has not
     ended.
 check_mode: Tells what is new, and writes nothing.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.state_backend]
 options:
   point:
     description: Save in any case, under this name, to which a rebuild can return.

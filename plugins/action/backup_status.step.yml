@@ -8,4 +8,4 @@ description:
   - A failed drill is C(bad), and an overdue one C(unknown). In a new history, a part or a drill that has not had its
     first run is C(not yet).
 check_mode: Only reads.
-extends_documentation_fragment: [slipway.platform.site]
+extends_documentation_fragment: [slipway.platform.backup_environment]

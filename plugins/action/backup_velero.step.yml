@@ -9,7 +9,7 @@ check_mode: Writes nothing, and does not wait for Velero.
 extends_documentation_fragment: [slipway.platform.backups]
 options:
   home:
-    description: The value of C(slipway.home) in a playbook. Its C(namespace) holds the list of the objects.
+    description: The value of C(slipway.state_backend) in a playbook. Its C(namespace) holds the list of the objects.
     type: dict
     required: true
   namespaces:

@@ -5,7 +5,7 @@ description:
     began the change, and when. It also fails if that record can't be written.
   - Without a policy, it does nothing, unless O(always) is set.
 check_mode: Needs no answer, records nothing, and returns the question.
-extends_documentation_fragment: [slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.state_backend]
 options:
   policy:
     description: The environment's policy. The file need not exist.

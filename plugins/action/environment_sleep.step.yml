@@ -6,7 +6,7 @@ description:
     any other step.
   - Volumes are not touched. Workloads that were stopped or suspended before the sleep stay so after it.
 check_mode: V(begin) and V(start) name all that the whole playbook would stop or start.
-extends_documentation_fragment: [slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.state_backend]
 options:
   step:
     description: The step to carry out.

@@ -7,7 +7,7 @@ description:
   - A rollout or a ledger that can't be read makes the versions unknown. A bad or unknown verdict does not make the
     module fail.
 check_mode: Only reads, and updates this machine's copies of the ledger and the plans.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.backup_environment, slipway.platform.state_backend]
 options:
   directory:
     description: The environment's folder on this machine.
@@ -45,7 +45,7 @@ options:
   auth_file:
     description: Credentials of both registries, in the format of docker or podman.
     type: path
-  tree:
+  gitops:
     description: The GitOps repository that the cluster pulls, as C(gitops_info) takes it. Empty if
       playbooks release the services.
     type: dict

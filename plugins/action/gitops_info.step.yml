@@ -9,7 +9,7 @@ description:
 check_mode: Only reads.
 extends_documentation_fragment: [slipway.platform.cluster]
 options:
-  tree:
+  gitops:
     description: >-
       Place of the files, and the controller that pulls them, as in O(slipway.platform.manifest_tree#module:tree).
     type: dict

@@ -5,7 +5,7 @@ description:
     If they do, C(./slipway) keeps them until such a file changes.
   - The file has no secret. The task never reports a change.
 check_mode: Writes nothing.
-extends_documentation_fragment: [slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.state_backend]
 options:
   path:
     description: The file.

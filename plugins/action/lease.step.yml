@@ -9,7 +9,7 @@ description:
     cluster.
   - If there is no cluster yet, nothing is taken.
 check_mode: Takes nothing. Shows the holder, and the latest takeovers and changes of data (C(consent)).
-extends_documentation_fragment: [slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.state_backend]
 options:
   state:
     description: With V(released), the run goes on without the Lease, for example to remove the cluster.

@@ -139,7 +139,7 @@ options:
     type: list
     elements: str
     default: []
-  has_home:
+  has_state_backend:
     description:
       - Whether the inventory tells where the results are.
       - If not, O(absent) is a finding only if the settings have no other.

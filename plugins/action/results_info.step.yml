@@ -4,10 +4,10 @@ description:
   - Reads the files that C(results) wrote.
   - The values are treated as data. Unlike with C(include_vars), text that looks like a template is never evaluated.
   - A damaged file is ignored with a warning, because the next run of its role writes it again.
-  - With O(home), the state folder is first brought up to date from the cluster. It is a cache, so check mode does that,
+  - With O(state_backend), the state folder is first brought up to date from the cluster. It is a cache, so check mode does that,
     too.
 check_mode: Only reads.
-extends_documentation_fragment: [slipway.platform.home]
+extends_documentation_fragment: [slipway.platform.state_backend]
 options:
   directory:
     description: Folder with the files. If it does not exist, the result is empty.

@@ -34,7 +34,7 @@ options:
         description: Ledger of the environment.
         type: path
         required: true
-      tree:
+      gitops:
         description: Folder into which the run writes the manifests, if it does not apply them.
         type: path
       pulls:

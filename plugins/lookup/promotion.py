@@ -62,7 +62,7 @@ class LookupModule(EnvironmentLookup):
 
         def planning() -> dict[str, Any]:
             signer = promotion_settings.signer(value, "environment", os.environ)
-            return promotion().planning(signer, value("__slipway_user"))
+            return promotion().planning(signer, value("__user_name"))
 
         callbacks = constants.CALLBACKS_ENABLED  # type: ignore[attr-defined]
         parts: dict[str, Callable[[], Any]] = {

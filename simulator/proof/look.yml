@@ -48,5 +48,5 @@
           environment: "{{ slipway_environment }}"
           region: "{{ aws_region }}"
           cluster: "{{ __proof_cluster.status }}"
-          monthly: "{{ __slipway_estimate.total }}"
+          monthly: "{{ __estimate.total }}"
           waivers: "{{ slipway_waivers | default({}) }}"

@@ -90,7 +90,7 @@ def test_a_night_on_aws(site: Site) -> None:
 def test_sixty_hours_a_week_save_a_fifth(environment: str, tmp_path: Path) -> None:
     asks = load_yaml(CHECKOUT / "playbooks/tasks/checks/score.yml")[0]
     (says,) = load_yaml(CHECKOUT / "playbooks/tasks/checks/estimate.yml")
-    proves = {"ansible.builtin.assert": {"that": "0 < __slipway_estimate.with_sleep <= 0.8 * __slipway_estimate.total"}}
+    proves = {"ansible.builtin.assert": {"that": "0 < __estimate.with_sleep <= 0.8 * __estimate.total"}}
     play = {"hosts": "all", "gather_facts": False, "vars_files": [str(CHECKOUT / "playbooks/vars.yml")], "tasks": [asks, says, proves]}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play], sort_keys=False))
     done = ansible_playbook("-i", CHECKOUT / environment, tmp_path / "play.yml")

@@ -28,7 +28,7 @@ class Environment:
         manager = VariableManager(loader=self._loader, inventory=inventory)
         self._variables = manager.get_vars(host=inventory.get_host("localhost"), include_hostvars=False)
         self._variables |= trusted(load_yaml(PLAYBOOKS / "vars.yml"))
-        self._variables |= {"ansible_playbook_python": "/usr/bin/python3", "__slipway_oidc": {}} | given
+        self._variables |= {"ansible_playbook_python": "/usr/bin/python3", "__oidc": {}} | given
         self._variables["vars"] = dict(self._variables)
         self._given = given
 

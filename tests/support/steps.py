@@ -14,7 +14,7 @@ from support.tree import load_yaml, tasks_of
 
 SITE = PLAYBOOKS / "site.yml"
 FOLDER = "{{ __tasks }}"
-_SERVER = "{{ __slipway_server }}"
+_SERVER = "{{ __server_type }}"
 
 
 def written(task: dict) -> str:

@@ -211,6 +211,15 @@ def test_jinja_does_not_grow() -> None:
     assert more <= 0, f"playbooks and roles have {more} characters of Jinja too many: move a decision into the core"
 
 
+def test_only_variables_that_python_reads_have_the_prefix() -> None:
+    def prefixed(paths) -> set[str]:
+        return {name for path in paths for name in re.findall(r"__slipway_\w+", path.read_text())}
+
+    in_tasks = prefixed(path for folder in ("playbooks", "roles") for path in (CHECKOUT / folder).rglob("*.yml"))
+    unread = sorted(in_tasks - prefixed(PLUGINS.rglob("*.py")))
+    assert not unread, f"no plugin reads {', '.join(unread)}: leave out slipway_"
+
+
 def test_the_promotion_fits_on_two_screens() -> None:
     assert len((CHECKOUT / "playbooks/promote.yml").read_text().splitlines()) <= 80
 

@@ -25,8 +25,8 @@ LISTED = {"environments": [{"name": name, "domain": f"{label}.localhost"} for na
 
 @pytest.fixture(autouse=True)
 def home(tmp_path, monkeypatch):
-    monkeypatch.setenv("HOME", str(tmp_path / "home"))
-    return tmp_path / "home"
+    monkeypatch.setenv("HOME", str(tmp_path / "state_backend"))
+    return tmp_path / "state_backend"
 
 
 @pytest.fixture
@@ -104,8 +104,10 @@ def test_the_three_share_the_cluster_and_nothing_else():
     assert [each.of(problems) for each in environments] == [[], [], []]
     views = [each.of("slipway") for each in environments]
     assert [view["runs_cluster"] for view in views] == [True, False, False]
-    assert len({(view["home"]["cluster"], view["home"]["kubeconfig"]) for view in views}) == 1
-    names = [name for view in views for name in (*view["namespaces"].values(), *(view["home"][key] for key in ("services_namespace", "lease", "state_dir")))]
+    assert len({(view["state_backend"]["cluster"], view["state_backend"]["kubeconfig"]) for view in views}) == 1
+    names = [
+        name for view in views for name in (*view["namespaces"].values(), *(view["state_backend"][key] for key in ("services_namespace", "lease", "state_dir")))
+    ]
     assert len(names) == len(set(names))
     assert [each["namespace"] for each in views[0]["guests"]["passed"]] == [view["namespaces"]["ingress"] for view in views[1:]]
     assert views[1]["guests"]["passed"] == Environment("local").of("slipway.guests.passed") == []
@@ -134,7 +136,7 @@ class Checkout:
 
     def _params(self, name):
         place = {"kubeconfig": self.kubeconfig, "state_dir": self.folder / name, "namespace": "kube-system", "host": "" if name == "local" else "local"}
-        return {"directory": self.folder / name / "results", "home": {"environment": name, "provider": "existing", **place}}
+        return {"directory": self.folder / name / "results", "state_backend": {"environment": name, "provider": "existing", **place}}
 
     def save(self, name, **values):
         results(self._params(name) | {"values": values, "state": "present"}, False, print)

@@ -34,7 +34,7 @@ def test_playbooks_get_the_same_values_as_for_the_full_path(home: Path, setting:
 
 
 def test_playbooks_get_the_gitops_repository_in_full(home: Path) -> None:
-    assert Environment("local", slipway_tree={"path": "~/config"}).of("slipway.tree.path") == f"{home}/config"
+    assert Environment("local", slipway_tree={"path": "~/config"}).of("slipway.gitops.path") == f"{home}/config"
 
 
 def test_roles_get_the_state_folder_in_full(home: Path) -> None:

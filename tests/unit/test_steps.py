@@ -18,8 +18,8 @@ from support.tree import CHECKOUT, load_yaml, tasks_of
 REDIS = {"resources": {"redis": [{"service": "hello", "resource": "cache"}]}}
 FLUX = {"path": "config", "controller": "flux", "install": True, "repository": "https://git.example/config"}
 EXTERNAL_DNS = {"ingress_dns": {"provider": "external-dns"}}
-SAVED = {"__slipway_ended": {"changed": False}}
-VOLUME = {"release_result": {"backups": [{"kind": "volume"}]}, "__slipway_lease": {"held": True}}
+SAVED = {"__stored_results": {"changed": False}}
+VOLUME = {"release_result": {"backups": [{"kind": "volume"}]}, "__lease": {"held": True}}
 NEW = {"ansible_check_mode": False, "__slipway_score": {}, "kind_result": {}}
 OFF = {"observability_profile": "off"}
 PROVISIONED = [
@@ -118,7 +118,7 @@ def test_every_step_is_a_file_and_every_file_is_a_step():
 
 def test_no_file_of_the_user_takes_the_place_of_a_step(tmp_path, monkeypatch):
     """Ansible tries a nested relative path from the current folder, before it has found the including file's."""
-    project, environment = tmp_path / "shop", Environment("local", __slipway_server="redis")
+    project, environment = tmp_path / "shop", Environment("local", __server_type="redis")
     project.mkdir()
     monkeypatch.chdir(project)
     replaced = []

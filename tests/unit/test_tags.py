@@ -21,7 +21,7 @@ from support.tree import load_yaml
 SPECIAL = ("all", "tagged", "untagged", "always", "never")
 KEPT = ("name", "tags", "ansible.builtin.import_playbook", "ansible.builtin.import_tasks", "ansible.builtin.include_tasks")
 NOTHING = {"ansible.builtin.meta": "end_host", "when": False}  # Ansible shows it, but starts no process for it
-IN_NAMES = {"__slipway_server": "redis", "__rds_wanted": "started"}
+IN_NAMES = {"__server_type": "redis", "__rds_wanted": "started"}
 IN_THE_COPY = {"__tasks": "{{ playbook_dir }}/tasks"}
 NESTED = ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always")
 

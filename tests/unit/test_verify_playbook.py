@@ -98,7 +98,7 @@ def test_an_unknown_verdict_is_not_signed() -> None:
 
 @pytest.mark.parametrize(("states", "signed"), [(["deployed"], True), (["deployed", "failed"], True), (["deployed", "pending"], False)])
 def test_no_verdict_is_signed_while_two_versions_run(states: list[str], signed: bool) -> None:
-    known = {"__running": {"revisions": [{"status": each} for each in states]}, "__unfinished": PLAY["vars"]["__unfinished"], "slipway": {"tree": {}}}
+    known = {"__running": {"revisions": [{"status": each} for each in states]}, "__unfinished": PLAY["vars"]["__unfinished"], "slipway": {"gitops": {}}}
     known["__synced"] = []
     assert evaluate("{{ " + TASKS["Sign the verdicts"]["when"] + " }}", promotion_signer={}, ansible_check_mode=False, **known) is signed
 

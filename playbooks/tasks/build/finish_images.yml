@@ -3,7 +3,7 @@
 #   slipway.kept.all     true if all services stay at their promoted versions, so that none was built
 #   __slipway_deployed   the services that stay, with `notes` about them for the user (state/deployed.yml)
 #   __slipway_returned   in `results`, each role's result as the last run stored it (state/read_results.yml)
-#   __slipway_scope      the promotion settings, by which deployed_admit decides what may be released (vars.yml)
+#   __scope      the promotion settings, by which deployed_admit decides what may be released (vars.yml)
 #   __site_stages        the stages of this run: some of build, provision and deploy (vars/site.yml)
 # checkout, tag and deploy_service are options of the command line; the top of site.yml explains them.
 - name: Show the promoted services, which are not built
@@ -18,7 +18,7 @@
 - name: Check the bypass for the checkout before anything is provisioned
   slipway.platform.deployed_admit:
     store: "{{ slipway.store }}"
-    scope: "{{ __slipway_scope }}"
+    scope: "{{ __scope }}"
     images: "{{ image_result.images }}"
   when: checkout | default(false) | bool and 'deploy' in __site_stages
   tags: image

@@ -4,11 +4,11 @@
 # provision/cluster_ready.yml sets __start_begins when it repeats this check, right before the roles with data.
 - name: Check that no saved data is absent
   slipway.platform.backup_start:
-    site: "{{ lookup('slipway.platform.site') }}"
-    home: "{{ slipway.home }}"
+    environment: "{{ lookup('slipway.platform.backup_environment') }}"
+    state_backend: "{{ slipway.state_backend }}"
     start: "{{ start | default('') }}"
     snapshot: "{{ postgres_snapshot | default('') }}"
     whole: "{{ __all_data | default(true) }}"
     begins: "{{ __start_begins | default(false) }}"
-  register: __slipway_start
+  register: __start
   when: slipway.backups | length > 0 or postgres_provider == 'rds'

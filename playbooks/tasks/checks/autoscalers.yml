@@ -7,7 +7,7 @@
   slipway.platform.autoscaler_info:
     kubeconfig: "{{ slipway.kubeconfig }}"
     namespace: "{{ slipway_namespace }}"
-    services: "{{ __slipway_score.services if slipway.tree else {} }}"
+    services: "{{ __slipway_score.services if slipway.gitops else {} }}"
     cluster_provider: "{{ cluster_provider }}"
     profile: "{{ slipway.observability_profile }}"
-  when: not ansible_check_mode and not slipway_offline | default(false) and (cluster_provider == 'kind' or not slipway.tree)
+  when: not ansible_check_mode and not slipway_offline | default(false) and (cluster_provider == 'kind' or not slipway.gitops)

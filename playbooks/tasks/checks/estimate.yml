@@ -1,34 +1,34 @@
 ---
-# Sets __slipway_estimate, and prints it unless the caller sets __slipway_estimate_shown to false.
+# Sets __estimate, and prints it unless the caller sets __shows_estimate to false.
 # checks/score.yml sets __slipway_score.
 - name: Estimate the monthly cost on AWS
   slipway.platform.aws_estimate:
     environment: "{{ slipway_environment }}"
     region: "{{ aws_region }}"
     services: "{{ __slipway_score.services }}"
-    pods: "{{ __slipway_estimated_pods | combine(slipway.server_pods) }}"
-    cluster: "{{ __slipway_estimated_cluster if cluster_provider == 'eks' else omit }}"
-    database: "{{ __slipway_estimated_database if postgres_provider == 'rds' else omit }}"
+    pods: "{{ __estimated_pods | combine(slipway.server_pods) }}"
+    cluster: "{{ __estimated_cluster if cluster_provider == 'eks' else omit }}"
+    database: "{{ __estimated_database if postgres_provider == 'rds' else omit }}"
     load_balancer: "{{ (ingress_aws | default({})).scheme | default('internet-facing') if ingress_provider == 'aws' else 'none' }}"
     secrets: "{{ (slipway_secrets + __slipway_score.resources.secret) | length + (slipway.backups | length > 0) if secrets_provider == 'aws' else 0 }}"
     registry: "{{ registry_provider == 'ecr' }}"
     metrics: "{{ slipway.observability_profile != 'off' and slipway.observability_provider == 'aws' }}"
     awake_hours: "{{ slipway.sleep.awake_hours or omit }}"
     backups:
-      bucket_region: "{{ '' if __slipway_estimated_store.endpoint is defined else __slipway_estimated_store.region | default('') }}"
+      bucket_region: "{{ '' if __estimated_store.endpoint is defined else __estimated_store.region | default('') }}"
       standby_region: "{{ slipway.standby_region }}"
-    show: "{{ __slipway_estimate_shown | default(true) }}"
-  register: __slipway_estimate
+    show: "{{ __shows_estimate | default(true) }}"
+  register: __estimate
   vars:
-    __slipway_estimated_store: "{{ slipway.backups.settings.store | default({}, true) }}"
-    __slipway_estimated_pods:
+    __estimated_store: "{{ slipway.backups.settings.store | default({}, true) }}"
+    __estimated_pods:
       gateway: "{{ ingress_replicas | default(2) if ingress_provider == 'local' else 0 }}"
       observability: "{{ slipway.observed | int }}"
       postgres: "{{ (postgres_provider == 'local') | int }}"
       postgres-exporter: "{{ (postgres_provider == 'local') | int }}"
       postgres-client: "{{ (postgres_provider == 'rds') | int }}"
       external-secrets: "{{ (secrets_provider == 'aws') | int }}"
-    __slipway_estimated_cluster:
+    __estimated_cluster:
       version: "{{ eks_version | default(omit) }}"
       logs: "{{ eks_logs | default(omit) }}"
       zones: "{{ eks_zones }}"
@@ -38,7 +38,7 @@
       nodegroups: "{{ eks_nodegroups | default(omit) }}"
       addons: "{{ eks_addons | default(omit) }}"
       shared_as: "{{ slipway.estimated_cluster.shared_as }}"
-    __slipway_estimated_database:
+    __estimated_database:
       instance_class: "{{ postgres_instance_class | default(omit) }}"
       multi_az: "{{ postgres_multi_az | default(omit) }}"
       storage_gib: "{{ postgres_storage_gib | default(omit) }}"

@@ -2,6 +2,6 @@
 # Refuses to work in a region that a failover has left. The caller sets __provisions if the run creates resources.
 - name: Check that no failover has left this region
   slipway.platform.backup_region:
-    site: "{{ lookup('slipway.platform.site') }}"
-    home: "{{ slipway.home }}"
+    environment: "{{ lookup('slipway.platform.backup_environment') }}"
+    state_backend: "{{ slipway.state_backend }}"
     provisions: "{{ __provisions | default(false) }}"

@@ -1,6 +1,6 @@
 ---
 # Sets __slipway_score: the services, and the resources that they ask for. The play may set __applies_score.
-# vars.yml sets __refuses_questions, and checks/gateway.yml sets __slipway_gateway.
+# vars.yml sets __refuses_questions, and checks/gateway.yml sets __own_gateway.
 - name: Check the score.yaml of every service
   slipway.platform.score_info:
     services: "{{ slipway.services }}"
@@ -11,7 +11,7 @@
     login_secret: "{{ slipway.login_secret }}"
     resources: "{{ slipway_resources | default([]) }}"
     released: "{{ release_result.services | default({}) }}"
-    gateway: "{{ __slipway_gateway.found | default(omit) }}"
+    gateway: "{{ __own_gateway.found | default(omit) }}"
     gateway_provider: "{{ ingress_provider | default(omit) }}"
     reserved: "{{ slipway.reserved }}"
     policy: "{{ lookup('slipway.platform.promotion', 'questions') if __refuses_questions else omit }}"

@@ -9,6 +9,6 @@
     registry: "{{ ingress_result.dns.registry }}"
     names: "{{ slipway.dns.awaited }}"
     targets: ["{{ ingress_result.address.dns_name }}"]
-  register: __slipway_published
-  failed_when: __slipway_published is failed and __dns_required | default(true)
+  register: __dns_answer
+  failed_when: __dns_answer is failed and __dns_required | default(true)
   when: ingress_dns is defined and slipway.dns.awaited | length > 0

@@ -13,9 +13,9 @@
   when: "'postgres' in slipway.keeping"
 
 - name: Ensure the other servers again
-  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __server_type }}.yml"
   loop: "{{ slipway.servers | select('in', slipway.keeping) }}"
-  loop_control: {loop_var: __slipway_server}
+  loop_control: {loop_var: __server_type}
 
 - name: Ensure the secrets again
   ansible.builtin.include_tasks: "{{ __tasks }}/secrets.yml"

@@ -5,7 +5,7 @@
   slipway.platform.promotion_settings:
     store: "{{ slipway.store }}"
     settings: "{{ lookup('slipway.platform.infrastructure', roles=__applied_roles) }}"
-    author: "{{ __plan.plan.requester | default(requester) | default(__slipway_user) }}"
+    author: "{{ __plan.plan.requester | default(requester) | default(__user_name) }}"
   when: not ansible_check_mode
 
 - name: Record that provisioning is complete

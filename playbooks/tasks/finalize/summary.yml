@@ -1,6 +1,6 @@
 ---
-# Ends site.yml. vars/site.yml sets __answers, preflight/stage.yml sets __slipway_stages, and checks/absent_data.yml
-# sets __slipway_start.
+# Ends site.yml. vars/site.yml sets __answers, preflight/stage.yml sets __stages, and checks/absent_data.yml
+# sets __start.
 - name: Wait for the DNS records
   ansible.builtin.import_tasks: "{{ __tasks }}/deploy/await_dns.yml"
   tags: release
@@ -15,8 +15,8 @@
     answers: "{{ __answers }}"
     own_gateway: "{{ slipway.closing.own_gateway }}"
     versions: "{{ slipway.closing.versions }}"
-    stages: "{{ __slipway_stages }}"
-    notes: "{{ slipway.closing.notes + __slipway_start.notes | default([]) }}"
+    stages: "{{ __stages }}"
+    notes: "{{ slipway.closing.notes + __start.notes | default([]) }}"
     next_steps: "{{ slipway.closing.next_steps }}"
     path: "{{ slipway_state_dir }}/summary.json"
   tags: release

@@ -1,5 +1,5 @@
 ---
-# Runs the probes that audit.yml names in __slipway_probes. Then sets __slipway_audited, which tells the audit where the
+# Runs the probes that audit.yml names in __probe_names. Then sets __audited, which tells the audit where the
 # environment's records are. vars.yml sets __promotion, state/read_results.yml sets __slipway_returned, and the first
 # two tasks set __slipway_score and __ledger.
 - name: Read the services
@@ -13,10 +13,10 @@
 - name: Say what the probes will do
   slipway.platform.audit:
     kubeconfig: "{{ slipway.kubeconfig }}"
-    probes: "{{ __slipway_probes }}"
+    probes: "{{ __probe_names }}"
     announce: true
   register: __audit_announced
-  when: __slipway_probes | length > 0
+  when: __probe_names | length > 0
 
 - name: Run the probes that act on the services
   when: __asked | length > 0
@@ -33,7 +33,7 @@
     # A release beside a probe would fail, or make the probe fail.
     - name: Take the Lease of the environment
       slipway.platform.lease:
-        home: "{{ slipway.home }}"
+        state_backend: "{{ slipway.state_backend }}"
         purpose: audit
         wait: "{{ slipway_lease_wait | default(omit) }}"
 
@@ -42,7 +42,7 @@
 
     - name: Give the Lease back
       slipway.platform.lease:
-        home: "{{ slipway.home }}"
+        state_backend: "{{ slipway.state_backend }}"
         state: released
 
 # Provisioning sets these, too, so they are among the settings that it has recorded.
@@ -56,8 +56,8 @@
 
 - name: Set the locations of the records as a fact
   ansible.builtin.set_fact:
-    __slipway_audited:
-      site: "{{ lookup('slipway.platform.site') }}"
+    __audited:
+      environment: "{{ lookup('slipway.platform.backup_environment') }}"
       state_dir: "{{ slipway_state_dir }}"
       inventory_dir: "{{ inventory_dir }}"
       policy: "{{ __promotion.policy }}"
@@ -65,7 +65,7 @@
       ledger_problem: "{{ __ledger.problem }}"
       services: "{{ __slipway_score.services }}"
       settings: "{{ lookup('slipway.platform.infrastructure') }}"
-      pulls: "{{ slipway.tree | length > 0 }}"
+      pulls: "{{ slipway.gitops | length > 0 }}"
       mesh: "{{ slipway.mesh.release.mode | default('') }}"
       login: "{{ slipway.login or eks_oidc | default({}) }}"
       receivers: "{{ __receivers | map(attribute='name') | difference(__heartbeats | map(attribute='name')) | sort }}"

@@ -5,7 +5,7 @@
 - name: Ask first, if the environment has a policy
   module_defaults:
     slipway.platform.consent:
-      home: "{{ slipway.home }}"
+      state_backend: "{{ slipway.state_backend }}"
       policy: "{{ __promotion.policy }}"
       change: "{{ __confirmation_action }}"
       always: "{{ __confirmation_always | default(false) }}"

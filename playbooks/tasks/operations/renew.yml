@@ -1,9 +1,9 @@
 ---
 # Renews certificates, lets the roles install them, and checks from outside that they are served.
-# vars/certificates.yml sets __certificates_renew and __certificates_renewal. state/lease.yml sets __slipway_lease.
+# vars/certificates.yml sets __certificates_renew and __certificates_renewal. state/lease.yml sets __lease.
 - name: Wake the environment first
   ansible.builtin.include_tasks: "{{ __tasks }}/sleep/waking.yml"
-  when: __slipway_lease.asleep | default('') | length > 0
+  when: __lease.asleep | default('') | length > 0
 
 - name: Note the certificates in use
   ansible.builtin.set_fact:

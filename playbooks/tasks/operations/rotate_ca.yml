@@ -1,11 +1,11 @@
 ---
-# Every role applies the result of one step (__slipway_step) before the next step begins.
+# Every role applies the result of one step (__step) before the next step begins.
 - name: Run this step of the CA rotation
   slipway.platform.local_ca:
     path: "{{ slipway_state_dir }}/tls"
     certificates: "{{ slipway.certificates }}"
-    rotation: "{{ __slipway_step }}"
-  register: __slipway_authority
+    rotation: "{{ __step }}"
+  register: __rotated_ca
 
 - name: Ensure the registry
   ansible.builtin.include_tasks: "{{ __tasks }}/registry.yml"
@@ -22,9 +22,9 @@
   ansible.builtin.import_tasks: "{{ __tasks }}/postgres.yml"
 
 - name: Ensure the other servers
-  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __server_type }}.yml"
   loop: "{{ slipway.servers }}"
-  loop_control: {loop_var: __slipway_server}
+  loop_control: {loop_var: __server_type}
 
 - name: Ensure the secrets
   ansible.builtin.import_tasks: "{{ __tasks }}/secrets.yml"

@@ -61,7 +61,7 @@
 
     - name: Check the team's gateway
       ansible.builtin.include_tasks: "{{ __tasks }}/checks/gateway.yml"
-      when: ingress_provider == 'existing' and not slipway.tree
+      when: ingress_provider == 'existing' and not slipway.gitops
 
     - name: Check the owners of the resources on AWS
       ansible.builtin.import_tasks: "{{ __tasks }}/checks/claims.yml"

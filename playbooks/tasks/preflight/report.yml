@@ -1,6 +1,6 @@
 ---
 # For playbooks that read an environment and write a report about it.
-# vars.yml sets __slipway_reports, and state/read_results.yml sets __slipway_returned.
+# vars.yml sets __writes_reports, and state/read_results.yml sets __slipway_returned.
 - name: Check the inventory, and read the results of the roles
   ansible.builtin.import_tasks: "{{ __tasks }}/preflight/quick.yml"
 
@@ -17,8 +17,8 @@
 
 - name: Check that the report can be written
   ansible.builtin.assert:
-    that: __slipway_reports.that
-    fail_msg: "{{ __slipway_reports.otherwise }}"
+    that: __writes_reports.that
+    fail_msg: "{{ __writes_reports.otherwise }}"
     quiet: true
   when: report is defined
 

@@ -1,5 +1,5 @@
 ---
-# For playbooks that need all settings, but nothing of this machine. The caller may add __slipway_checks.
+# For playbooks that need all settings, but nothing of this machine. The caller may add __further_checks.
 - name: Choose the host that acts
   ansible.builtin.import_tasks: "{{ __tasks }}/preflight/one_host.yml"
 
@@ -8,5 +8,5 @@
     environment: "{{ slipway_environment }}"
     settings: "{{ slipway.missing }}"
     problems: "{{ lookup('slipway.platform.first_check').problems }}"
-    checks: "{{ __slipway_checks | default([]) }}"
+    checks: "{{ __further_checks | default([]) }}"
     inventory: true

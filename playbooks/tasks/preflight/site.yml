@@ -73,7 +73,7 @@
   ansible.builtin.include_tasks: "{{ __tasks }}/checks/gateway.yml"
   when:
     - ingress_provider == 'existing'
-    - "'ingress' in __site_roles or ('release' in __site_roles and not slipway.tree)"
+    - "'ingress' in __site_roles or ('release' in __site_roles and not slipway.gitops)"
 
 - name: Check the owners of the resources on AWS
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/claims.yml"

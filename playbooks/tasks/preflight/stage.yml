@@ -1,5 +1,5 @@
 ---
-# Begins a stage of site.yml. vars/site.yml sets __site_stages and __lease_required, state/lease.yml __slipway_lease.
+# Begins a stage of site.yml. vars/site.yml sets __site_stages and __lease_required, state/lease.yml __lease.
 - name: Begin the stage
   tags: always
   block:
@@ -9,8 +9,8 @@
 
     - name: Take the Lease, if the cluster did not answer in an earlier stage
       ansible.builtin.include_tasks: "{{ __tasks }}/state/lease.yml"
-      when: __slipway_lease.held | default(none) is false and __lease_required
+      when: __lease.held | default(none) is false and __lease_required
 
     - name: Note the start time of the stage
       ansible.builtin.set_fact:
-        __slipway_stages: "{{ __slipway_stages | default([]) + [{'name': slipway_stage, 'started': now().timestamp()}] }}"
+        __stages: "{{ __stages | default([]) + [{'name': slipway_stage, 'started': now().timestamp()}] }}"

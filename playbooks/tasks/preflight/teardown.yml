@@ -28,7 +28,7 @@
 
 - name: Take the Lease of the embedded cluster, if it answers
   slipway.platform.lease:
-    home: "{{ slipway.home }}"
+    state_backend: "{{ slipway.state_backend }}"
     purpose: teardown
     wait: "{{ slipway_lease_wait | default(omit) }}"
     required: false

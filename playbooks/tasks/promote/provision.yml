@@ -23,4 +23,4 @@
 # The release may fail after it has used them. A new secret changes a result.
 - name: Save the new secrets
   ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
-  when: __slipway_ended is changed # noqa: no-handler
+  when: __stored_results is changed # noqa: no-handler

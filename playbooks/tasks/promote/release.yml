@@ -1,6 +1,6 @@
 ---
 # Runs after every gate has allowed the promotion. The gates of the next environment read the statements attached here.
-# promote.yml sets __course, promote/plan.yml sets __plan, and vars.yml sets __promotion, __signer and __slipway_scope.
+# promote.yml sets __course, promote/plan.yml sets __plan, and vars.yml sets __promotion, __signer and __scope.
 - name: Copy the images
   slipway.platform.image_promote:
     images: "{{ __plan.images }}"
@@ -38,7 +38,7 @@
     - name: Attach the service specs to the images
       slipway.platform.deployed_attach:
         store: "{{ slipway.store }}"
-        scope: "{{ __slipway_scope }}"
+        scope: "{{ __scope }}"
         images: "{{ __images }}"
       register: __described
 

@@ -17,7 +17,7 @@
 
 - name: Ensure Istio before the gateway joins the mesh
   ansible.builtin.include_tasks: "{{ __tasks }}/charts.yml"
-  vars: {__slipway_charts_only: "{{ slipway.mesh.first }}"}
+  vars: {__only_charts: "{{ slipway.mesh.first }}"}
   when: slipway.mesh.first | length > 0 and not ingress_result.mesh | default(false)
 
 - name: Ensure the gateway
@@ -30,9 +30,9 @@
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/logins.yml"
 
 - name: Ensure the other servers
-  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __slipway_server }}.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/{{ __server_type }}.yml"
   loop: "{{ slipway.servers }}"
-  loop_control: {loop_var: __slipway_server}
+  loop_control: {loop_var: __server_type}
 
 - name: Ensure the secrets
   ansible.builtin.import_tasks: "{{ __tasks }}/secrets.yml"

@@ -1,14 +1,14 @@
 ---
 # Runs after the role that creates the cluster, before any other role changes something in it.
-# vars/site.yml sets __provisions_in_cluster, state/lease.yml sets __slipway_lease, checks/absent_data.yml sets
-# __slipway_start, and rebuild/plan.yml sets __rebuild.
+# vars/site.yml sets __provisions_in_cluster, state/lease.yml sets __lease, checks/absent_data.yml sets
+# __start, and rebuild/plan.yml sets __rebuild.
 - name: Take the Lease, if the cluster did not answer before
   ansible.builtin.include_tasks:
     file: "{{ __tasks }}/state/lease.yml"
     apply: {tags: always}
   vars:
     __lease_required: "{{ __provisions_in_cluster | default(true) }}"
-  when: __slipway_lease.held | default(none) is false
+  when: __lease.held | default(none) is false
   tags: always
 
 - name: Look for absent data
@@ -17,7 +17,7 @@
     apply: {tags: always}
   vars:
     __start_begins: true
-  when: __slipway_start.again | default(false)
+  when: __start.again | default(false)
   tags: always
 
 - name: Check that the cluster can take metrics and logs

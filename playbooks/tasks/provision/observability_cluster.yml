@@ -1,6 +1,6 @@
 ---
 # Runs before the gateway's role, which creates the namespace of the monitoring pages and may read its secrets.
-# The first task sets the variables __slipway_observability_*.
+# The first task sets __monitoring.
 - name: Read the settings of metrics and logs
   ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
   tags: ingress
@@ -14,13 +14,13 @@
       module_defaults:
         group/slipway.platform.target: "{{ slipway.target }}"
   vars:
-    observability_provider: "{{ __slipway_observability_provider }}"
-    observability_profile: "{{ __slipway_observability_profile }}"
+    observability_provider: "{{ __monitoring.provider }}"
+    observability_profile: "{{ __monitoring.profile }}"
     observability_kubeconfig: "{{ slipway.kubeconfig }}"
     observability_environment: "{{ slipway_environment }}"
     observability_services_namespace: "{{ slipway_namespace }}"
-    observability_namespace: "{{ __slipway_observability_namespace }}"
-    observability_storage_class: "{{ __slipway_observability_class }}"
+    observability_namespace: "{{ __monitoring.namespace }}"
+    observability_storage_class: "{{ __monitoring.storage_class }}"
     observability_watched: "{{ slipway.watched }}"
     observability_cluster: "{{ slipway.observability_cluster }}"
   tags: [ingress, observability]

@@ -4,9 +4,10 @@
 # would refer to itself.
 - name: Set provider, profile, namespace and StorageClass as facts
   ansible.builtin.set_fact:
-    __slipway_observability_provider: "{{ slipway.observability_provider }}"
-    __slipway_observability_profile: "{{ slipway.observability_profile }}"
-    __slipway_observability_namespace: "{{ slipway.namespaces.observability }}"
-    __slipway_observability_class: "{{ observability_storage_class | default('') }}"
-    __slipway_observability_earlier: "{{ observability_result | default({}) }}"
+    __monitoring:
+      provider: "{{ slipway.observability_provider }}"
+      profile: "{{ slipway.observability_profile }}"
+      namespace: "{{ slipway.namespaces.observability }}"
+      storage_class: "{{ observability_storage_class | default('') }}"
+      earlier: "{{ observability_result | default({}) }}"
   tags: observability

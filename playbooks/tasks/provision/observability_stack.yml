@@ -1,5 +1,5 @@
 ---
-# For a monitoring stack that the team runs itself. The first task sets the variables __slipway_observability_*, and
+# For a monitoring stack that the team runs itself. The first task sets __monitoring, and
 # checks/score.yml sets __slipway_score.
 - name: Read the settings of metrics and logs
   ansible.builtin.import_tasks: "{{ __tasks }}/provision/observability_facts.yml"
@@ -10,10 +10,10 @@
     tasks_from: stack.yml
     apply: {tags: observability}
   vars:
-    observability_provider: "{{ __slipway_observability_provider }}"
-    observability_profile: "{{ __slipway_observability_profile }}"
+    observability_provider: "{{ __monitoring.provider }}"
+    observability_profile: "{{ __monitoring.profile }}"
     observability_kubeconfig: "{{ slipway.kubeconfig }}"
-    observability_namespace: "{{ __slipway_observability_namespace }}"
+    observability_namespace: "{{ __monitoring.namespace }}"
     observability_store_namespace: "{{ slipway.namespaces.store }}"
     observability_secret_files: "{{ slipway.stack.secret_files }}"
     observability_services: "{{ __slipway_score.services }}"

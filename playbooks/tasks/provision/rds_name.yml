@@ -12,11 +12,11 @@
     - name: List the RDS instances
       amazon.aws.rds_instance_info:
         filters: {db-instance-id: "{{ slipway.rds_names }}"}
-      register: __slipway_instances
+      register: __rds_instances
 
     - name: Check that the named instance exists if the default one does
       ansible.builtin.assert:
-        that: __slipway_instances.instances | map(attribute='db_instance_identifier') | list != slipway.rds_names[1:]
+        that: __rds_instances.instances | map(attribute='db_instance_identifier') | list != slipway.rds_names[1:]
         fail_msg: >-
           postgres_name is {{ slipway.rds_name }}, but RDS has no such instance, and the data is in {{ slipway.rds_names[1] }}. The services would get
           empty databases. Remove postgres_name from the inventory, or restore an instance with that name first (docs/operate/backups.md).

@@ -6,7 +6,7 @@
     inputs: "{{ lookup('slipway.platform.infrastructure', 'digest') }}"
     if_needed: "{{ __only_if_needed }}"
   register: __provisioning
-  when: __slipway_lease.held | default(false)
+  when: __lease.held | default(false)
 
 - name: Do only what every release needs
   ansible.builtin.include_tasks: "{{ __tasks }}/provision/left_out.yml"

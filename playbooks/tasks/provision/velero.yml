@@ -6,7 +6,7 @@
     tasks_from: velero
     apply: {tags: backup}
   vars:
-    backup_home: "{{ slipway.home }}"
+    backup_home: "{{ slipway.state_backend }}"
     backup_settings: "{{ slipway.backups }}"
     backup_chart_namespaces: "{{ slipway.velero.namespaces }}"
     backup_velero_required: "{{ __velero_required | default(true) }}"

@@ -14,7 +14,7 @@
 
 - name: Record the rebuild, now that there is a cluster
   slipway.platform.consent:
-    home: "{{ slipway.home }}"
+    state_backend: "{{ slipway.state_backend }}"
     policy: "{{ __promotion.policy }}"
     change: "{{ __rebuild.change }}"
     answer: "{{ slipway_environment }}"

@@ -8,7 +8,7 @@
 
 - name: Note the lost region
   ansible.builtin.set_fact:
-    __slipway_lost: "{{ aws_region | regex_escape ~ '(?![0-9])' if aws_region != __standby.variables.aws_region else '(?!)' }}"
+    __lost_region: "{{ aws_region | regex_escape ~ '(?![0-9])' if aws_region != __standby.variables.aws_region else '(?!)' }}"
 
 - name: Set the standby region and its zones
   ansible.builtin.set_fact:
@@ -17,10 +17,10 @@
 
 - name: Find the settings that still name the lost region
   ansible.builtin.set_fact:
-    __slipway_behind: >-
+    __in_lost_region: >-
       {%- set names = [] -%}
       {%- for name in query('ansible.builtin.varnames', '^(aws|eks|registry|ingress|postgres|secrets|observability|promotion|certificates|slipway)_')
-            if lookup('ansible.builtin.vars', name, default='') | string is search(__slipway_lost) -%}
+            if lookup('ansible.builtin.vars', name, default='') | string is search(__lost_region) -%}
       {%-   set _ = names.append(name) -%}
       {%- endfor -%}
       {{ names | reject('regex', '.*_(tags|dir|file|backups)', match_type='fullmatch') | sort }}
@@ -33,15 +33,15 @@
       in the inventory, and leave out -e aws_region and -e eks_zones
     quiet: true
   vars:
-    __needed: "{{ __slipway_behind | reject('match', 'slipway_|certificates_|promotion_(?!to$)') | list }}"
+    __needed: "{{ __in_lost_region | reject('match', 'slipway_|certificates_|promotion_(?!to$)') | list }}"
 
 - name: Show the settings that later runs and the services will miss
   ansible.builtin.debug:
-    msg: "A failover does not use these settings, but they name the lost region: {{ __slipway_behind | join(', ') }}"
-  when: __slipway_behind | length > 0
+    msg: "A failover does not use these settings, but they name the lost region: {{ __in_lost_region | join(', ') }}"
+  when: __in_lost_region | length > 0
 
 # A release looks for rejections there. The copies in the second registry have those that were promoted with them.
 - name: Leave out the registry from which promotions copy
   ansible.builtin.set_fact:
     promotion_from: ""
-  when: "'promotion_from' in __slipway_behind"
+  when: "'promotion_from' in __in_lost_region"

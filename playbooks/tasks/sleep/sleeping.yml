@@ -1,11 +1,11 @@
 ---
 # Stops the jobs, then the services, then the databases. A "night" is one period of sleep, at any time of day. It must
-# not count as soak time, so its start is signed first. vars.yml sets __slipway_sleep, and sleep/sign_sleep.yml sets
+# not count as soak time, so its start is signed first. vars.yml sets __sleep_options, and sleep/sign_sleep.yml sets
 # __sleep_signed.
 - name: Put the environment to sleep
   module_defaults:
     group/slipway.platform.aws: "{{ slipway.aws }}"
-    slipway.platform.environment_sleep: "{{ __slipway_sleep }}"
+    slipway.platform.environment_sleep: "{{ __sleep_options }}"
   block:
     - name: Suspend the scheduled jobs, and wait for those that run
       slipway.platform.environment_sleep:
@@ -37,7 +37,7 @@
     # The volumes keep the data, so unreachable backup storage is no reason to stay awake.
     - name: Save what the services wrote last
       slipway.platform.backup_save:
-        site: "{{ lookup('slipway.platform.site') }}"
+        environment: "{{ lookup('slipway.platform.backup_environment') }}"
         point: sleep-{{ now(utc=true, fmt='%Y%m%d-%H%M%S') }}
         quick: true
       register: __sleep_saved

@@ -1,11 +1,11 @@
 ---
 # Needs the Lease. Only sleep.yml and wake.yml fail if a workload does not start: any other run may be its repair.
 # With __sleep_databases_only, it stops before the services; include it again after the release.
-# A "night" is one period of sleep. vars.yml sets __slipway_sleep, and sleep/sign_sleep.yml sets __sleep_signed.
+# A "night" is one period of sleep. vars.yml sets __sleep_options, and sleep/sign_sleep.yml sets __sleep_signed.
 - name: Wake the environment
   module_defaults:
     group/slipway.platform.aws: "{{ slipway.aws }}"
-    slipway.platform.environment_sleep: "{{ __slipway_sleep }}"
+    slipway.platform.environment_sleep: "{{ __sleep_options }}"
   vars:
     __asked: "{{ slipway_stage in ['sleep', 'wake'] }}"
   block:

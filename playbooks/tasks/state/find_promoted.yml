@@ -5,7 +5,7 @@
 - name: Read the promotion records, for a rollback or for GitOps
   ansible.builtin.include_tasks: "{{ __tasks }}/state/ledger.yml"
   vars:
-    __ledger_optional: "{{ not (slipway.tree or __needs_ledger | default(false)) }}"
+    __ledger_optional: "{{ not (slipway.gitops or __needs_ledger | default(false)) }}"
   when: not __ledger_optional or (__shares_ledger | default(true) and __promotion.ledger is file)
 
 - name: Choose the spec of each service

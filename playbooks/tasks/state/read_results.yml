@@ -5,7 +5,7 @@
 - name: Read the results of the roles
   slipway.platform.results_info:
     directory: "{{ slipway_state_dir }}/results"
-    home: "{{ slipway.home | default(omit, true) }}"
+    state_backend: "{{ slipway.state_backend | default(omit, true) }}"
     wake: "{{ lookup('slipway.platform.playbook_command', 'wake') if __stops else '' }}"
     admin_only: "{{ slipway_stage is defined and not __any_role | default(false) }}"
     # Without the cluster, an empty list would say that nothing waits.

@@ -22,6 +22,6 @@
   slipway.platform.results:
     directory: "{{ slipway_state_dir }}/results"
     values: {}
-    home: "{{ slipway.home }}"
+    state_backend: "{{ slipway.state_backend }}"
     state: absent
   vars: {__slipway_deletes: true}

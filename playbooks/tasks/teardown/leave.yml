@@ -1,7 +1,7 @@
 ---
 # Records in the registry that no image runs here any more. Include this while the cluster and the registry still
 # answer. It needs no key, and its failure does not stop the teardown.
-# vars/teardown.yml sets __teardown and __teardown_kubeconfig, and vars.yml sets __slipway_scope.
+# vars/teardown.yml sets __teardown and __teardown_kubeconfig, and vars.yml sets __scope.
 - name: End the soaks of the environment's images
   when: not ansible_check_mode
   block:
@@ -13,7 +13,7 @@
       slipway.platform.deployed_publish:
         step: teardown
         store: "{{ slipway.store | combine({'kubeconfig': __teardown_kubeconfig} if cluster_provider == 'eks' else {}) }}"
-        scope: "{{ __slipway_scope }}"
+        scope: "{{ __scope }}"
         released: "{{ release_result.services | default({}) }}"
       when: registry_result is defined
   rescue:

@@ -30,7 +30,7 @@
 
 - name: Take the Lease of the environment
   slipway.platform.lease:
-    home: "{{ __teardown_state_backend }}"
+    state_backend: "{{ __teardown_state_backend }}"
     purpose: teardown
     wait: "{{ slipway_lease_wait | default(omit) }}"
   when: __teardown.reached
@@ -47,11 +47,11 @@
 - name: Remove the GitOps repository from Flux
   slipway.platform.flux_sync:
     kubeconfig: "{{ __teardown_kubeconfig }}"
-    tree: "{{ slipway.tree }}"
+    gitops: "{{ slipway.gitops }}"
     environment: "{{ slipway_environment }}"
     namespace: "{{ slipway_namespace }}"
     state: absent
-  when: __teardown.reached and slipway.tree.controller | default('') == 'flux'
+  when: __teardown.reached and slipway.gitops.controller | default('') == 'flux'
   vars: {__slipway_deletes: true}
 
 # While the cluster's controllers run, they delete the AWS resources that they created.
@@ -184,14 +184,14 @@
   slipway.platform.results:
     directory: "{{ slipway_state_dir }}/results"
     values: {}
-    home: "{{ __teardown_state_backend }}"
+    state_backend: "{{ __teardown_state_backend }}"
     state: absent
   when: __teardown.reached
   vars: {__slipway_deletes: true}
 
 - name: Give the Lease back before its cluster goes
   slipway.platform.lease:
-    home: "{{ __teardown_state_backend }}"
+    state_backend: "{{ __teardown_state_backend }}"
     state: released
   when: __teardown.reached and __teardown.takes_cluster
 

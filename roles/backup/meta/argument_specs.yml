@@ -36,7 +36,7 @@ argument_specs:
             description: Docker C(config.json) with the credentials that the cluster uses for pulling. Empty if the nodes need none.
             type: path
       backup_site:
-        description: The option C(site) of the modules, from the lookup of that name. It has the parts that the roles declare.
+        description: The option C(environment) of the modules, from the lookup C(backup_environment). It has the parts that the roles declare.
         type: dict
         required: true
       backup_namespace:

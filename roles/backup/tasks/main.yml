@@ -6,7 +6,7 @@
 
 - name: Ensure the CronJobs
   slipway.platform.backup_jobs:
-    site: "{{ backup_site }}"
+    environment: "{{ backup_site }}"
     namespace: "{{ backup_namespace }}"
     chart_namespaces: "{{ backup_chart_namespaces }}"
     image: "{{ (backup_image or __backup_image.images.backup.reference) if backup_files else '' }}"

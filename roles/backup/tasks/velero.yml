@@ -1,7 +1,7 @@
 ---
 - name: Ensure the location and the schedules of Velero
   slipway.platform.backup_velero:
-    home: "{{ backup_home }}"
+    state_backend: "{{ backup_home }}"
     backups: "{{ backup_settings }}"
     namespaces: "{{ backup_chart_namespaces }}"
     required: "{{ backup_velero_required }}"

@@ -206,7 +206,7 @@ argument_specs:
         default: {}
         version_added: 0.1.0
       release_backups:
-        description: If set, the role creates a point in the backups before a migration (option C(site) of C(backup_save)).
+        description: If set, the role creates a point in the backups before a migration (option C(environment) of C(backup_save)).
         type: dict
         default: {}
       release_migrate_again:

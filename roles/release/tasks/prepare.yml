@@ -12,10 +12,10 @@
 
 - name: Create a restore point for each service whose migration will run
   slipway.platform.backup_save:
-    site: "{{ release_backups }}"
+    environment: "{{ release_backups }}"
     release: "{{ __release_rendered.definitions }}"
     migrate_again: "{{ release_migrate_again }}"
-    tree: "{{ [release_tree.path, release_environment] | path_join if release_tree.path | default('') else omit }}"
+    gitops: "{{ [release_tree.path, release_environment] | path_join if release_tree.path | default('') else omit }}"
   vars: {__slipway_doing: saving the data}
   register: __release_saved
   when:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The option ``site``, from which a module opens the environment for the kinds of targets."""
+"""The option ``environment``, from which a module opens the environment for the kinds of targets."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ def once(puller: Puller) -> list[Object]:
 def _project(puller: Puller, name: str) -> Object:
     """A project allows no cluster-wide kind unless it lists one. The web UI hides kinds that are not listed."""
     allowed = sorted((kind.group, kind.kind) for kind in (*account.WRITTEN, *account.WATCHED))
-    impersonated = {"defaultServiceAccount": f"{puller.home}:{puller.account_name}"}
+    impersonated = {"defaultServiceAccount": f"{puller.controller_namespace}:{puller.account_name}"}
     spec = {
         "sourceRepos": [puller.repository],
         "destinations": [_destination(puller)],
@@ -73,5 +73,5 @@ def _destination(puller: Puller) -> dict[str, str]:
 
 
 def _object(puller: Puller, kind: str, name: str, spec: Object) -> Object:
-    metadata = {"name": name, "namespace": puller.home}
+    metadata = {"name": name, "namespace": puller.controller_namespace}
     return {"apiVersion": "argoproj.io/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec}

@@ -42,8 +42,8 @@ _LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"id
 
 
 def installs(settings: SettingsLike) -> bool:
-    tree = settings.slipway_tree
-    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_option_on(tree.get("install"))
+    gitops = settings.slipway_tree
+    return bool(gitops.get("path")) and gitops.get("controller") == "flux" and is_option_on(gitops.get("install"))
 
 
 def chart(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
@@ -61,7 +61,7 @@ def is_pulled(settings: SettingsLike, item: Mapping[str, Any]) -> bool:
 
 def notes(environment: EnvironmentLike) -> Iterator[str]:
     """Say that the release is not running yet, and name the charts of the team that Flux can't install."""
-    if not (path := environment.tree.get("path")):
+    if not (path := environment.gitops.get("path")):
         return
     yield f"with GitOps, the cluster runs this release after you have committed and pushed {path}"
     for item in charts.own(environment):
@@ -73,7 +73,7 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
     settings, login = environment.settings, environment.settings.slipway_tree.get("login_files")
     yield from _installation(settings)
     yield from _pulled_charts(settings)
-    # Only a run that points Flux at the tree needs the files; a pipeline that releases has none.
+    # Only a run that points Flux at the repository needs the files; a pipeline that releases has none.
     if "charts" in environment.roles and installs(settings) and isinstance(login, Mapping):
         from ansible_collections.slipway.platform.plugins.module_utils._addons.gitops.login import unreadable
 
@@ -81,23 +81,23 @@ def conflicts(environment: EnvironmentLike) -> Iterator[Problem]:
 
 
 def _installation(settings: SettingsLike) -> Iterator[Problem]:
-    tree, login = settings.slipway_tree, settings.slipway_tree.get("login_files")
-    for key in (key for key in ("install", "charts") if is_option_on(tree.get(key))):
-        if tree.get("controller") != "flux" or not tree.get("path"):
+    gitops, login = settings.slipway_tree, settings.slipway_tree.get("login_files")
+    for key in (key for key in ("install", "charts") if is_option_on(gitops.get(key))):
+        if gitops.get("controller") != "flux" or not gitops.get("path"):
             yield Problem.about(
                 f"slipway_tree.{key}",
                 "is for a Flux that pulls every release",
                 "also write controller: flux, and path: <a clone of the repository>",
             )
     if installs(settings):
-        yield from _source(tree)
-    if tree.get("controller") == "flux" and tree.get("source") and values.object_name(str(tree["source"])):
+        yield from _source(gitops)
+    if gitops.get("controller") == "flux" and gitops.get("source") and values.object_name(str(gitops["source"])):
         yield Problem.about(
             "slipway_tree.source",
             "is no name of a GitRepository",
             "write the name alone, such as flux-system; an address belongs in repository",
         )
-    if login and not (installs(settings) and tree.get("repository")):
+    if login and not (installs(settings) and gitops.get("repository")):
         yield Problem.about(
             "slipway_tree.login_files",
             "has no effect without install: true and repository",
@@ -121,10 +121,10 @@ def _pulled_charts(settings: SettingsLike) -> Iterator[Problem]:
             )
 
 
-def _source(tree: Mapping[str, Any]) -> Iterator[Problem]:
-    repository, login = str(tree.get("repository") or ""), tree.get("login_files") or ()
+def _source(gitops: Mapping[str, Any]) -> Iterator[Problem]:
+    repository, login = str(gitops.get("repository") or ""), gitops.get("login_files") or ()
     if not repository:
-        if not tree.get("source"):
+        if not gitops.get("source"):
             yield Problem.about(
                 "slipway_tree.install",
                 "needs the repository",
@@ -157,8 +157,9 @@ def _source(tree: Mapping[str, Any]) -> Iterator[Problem]:
 
 
 def _takes_charts(settings: SettingsLike) -> bool:
-    tree = settings.slipway_tree
-    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_option_on(tree.get("install") if tree.get("charts") is None else tree["charts"])
+    gitops = settings.slipway_tree
+    pulls_charts = gitops.get("install") if gitops.get("charts") is None else gitops["charts"]
+    return bool(gitops.get("path")) and gitops.get("controller") == "flux" and is_option_on(pulls_charts)
 
 
 def _obstacle(item: Mapping[str, Any]) -> str:

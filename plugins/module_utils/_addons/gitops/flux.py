@@ -63,7 +63,7 @@ def files(puller: Puller, services: Sequence[str], charts: bool, after_charts: C
 
 
 def metadata(puller: Puller, called: str) -> dict[str, Any]:
-    return {"name": called, "namespace": puller.home, "labels": {FLUX_TREE: name(puller)}}
+    return {"name": called, "namespace": puller.controller_namespace, "labels": {FLUX_TREE: name(puller)}}
 
 
 def source_name(puller: Puller) -> str:

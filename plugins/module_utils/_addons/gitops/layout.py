@@ -30,7 +30,7 @@ def files(puller: Puller, manifests: Sequence[Object]) -> dict[str, str]:
     limited, apart = list[Object](), list[Object]()
     for manifest in manifests:
         (limited if _is_limited(puller, manifest) else apart).append(manifest)
-    apart += account.objects(puller.account_name, puller.home, puller.target)
+    apart += account.objects(puller.account_name, puller.controller_namespace, puller.target)
     shared = argocd.SERVICES if puller.controller == "argocd" else ""
     return arrange.arrange(limited, shared, [ADMIN]) | arrange.folder(ADMIN, arrange.by_kind(apart))
 

@@ -35,10 +35,10 @@ class Pulled:
     @classmethod
     def read(cls, client: Client, puller: Puller) -> Pulled | None:
         """Return None if no Kustomization of flux.yaml exists: the team may have written its own."""
-        parts = {each["metadata"]["name"]: each for each in client.find(KUSTOMIZATION, puller.home, optional=True)}
+        parts = {each["metadata"]["name"]: each for each in client.find(KUSTOMIZATION, puller.controller_namespace, optional=True)}
         if not (root := parts.get(flux.name(puller))) or (named := root["spec"]["sourceRef"])["kind"] != REPOSITORY.kind:
             return None
-        source = client.get(REPOSITORY, named.get("namespace") or puller.home, named["name"]) or {}
+        source = client.get(REPOSITORY, named.get("namespace") or puller.controller_namespace, named["name"]) or {}
         return cls(puller, parts, source, client.find(JOB, puller.target, _MIGRATIONS))
 
     @property

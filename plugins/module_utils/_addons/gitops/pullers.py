@@ -66,7 +66,7 @@ class Puller:
         return cls(**{"controller": "", **given}, environment=environment, folder=folder, target=target)
 
     @property
-    def home(self) -> str:
+    def controller_namespace(self) -> str:
         """The namespace of the controller's own objects."""
         return self.namespace or ("argocd" if self.controller == "argocd" else "flux-system")
 

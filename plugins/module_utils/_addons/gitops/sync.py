@@ -40,21 +40,25 @@ def point(client: Client, puller: Puller, login: Sequence[Object], check: bool) 
     """Apply the objects of flux.yaml and the Secret with the login."""
     wanted = [*({**each, "metadata": flux.metadata(puller, flux.name(puller))} for each in login), *flux.once(puller)]
     known = [client.kind(each["apiVersion"], each["kind"]) for each in wanted]
-    if not all(known) or not client.get(kinds.NAMESPACE, None, puller.home):
+    if not all(known) or not client.get(kinds.NAMESPACE, None, puller.controller_namespace):
         if check:  # the role charts would have installed it
             return Result([_title(each) for each in wanted])
-        raise Missing(f"{client.host} has no Flux 2.1 or later in the namespace {puller.home}: install it, or name its namespace in slipway_tree")
-    if not puller.has_own_source and not client.get(REPOSITORY, puller.home, puller.source):
-        raise Missing(f"the GitRepository {puller.home}/{puller.source} does not exist: correct slipway_tree.source, or set slipway_tree.repository")
+        raise Missing(
+            f"{client.host} has no Flux 2.1 or later in the namespace {puller.controller_namespace}: install it, or name its namespace in slipway_tree"
+        )
+    if not puller.has_own_source and not client.get(REPOSITORY, puller.controller_namespace, puller.source):
+        raise Missing(
+            f"the GitRepository {puller.controller_namespace}/{puller.source} does not exist: correct slipway_tree.source, or set slipway_tree.repository"
+        )
     changed, diffs = [], []
     for kind, manifest in zip(filter(None, known), wanted, strict=True):
-        live = client.get(kind, puller.home, manifest["metadata"]["name"])
+        live = client.get(kind, puller.controller_namespace, manifest["metadata"]["name"])
         if live and ownership.settled(manifest, live, MANAGER):
             continue
         if live and kind == kinds.KUSTOMIZATION and live["spec"]["prune"] and not check:
             # An earlier flux.yaml has these, and an apply leaves what kubectl has set. Together, so that Flux never prunes by the new path.
             replaced = dict.fromkeys(("dependsOn", "patches", "wait")) | manifest["spec"]
-            client.merge(kind, puller.home, manifest["metadata"]["name"], {"spec": replaced})
+            client.merge(kind, puller.controller_namespace, manifest["metadata"]["name"], {"spec": replaced})
         after = client.apply(kind, manifest, force=True, dry_run=check).object
         if comparable(live) != comparable(after):
             changed.append(_title(manifest))
@@ -65,16 +69,16 @@ def point(client: Client, puller: Puller, login: Sequence[Object], check: bool) 
 def leave(client: Client, puller: Puller, check: bool) -> Result:
     """Remove the tree's Kustomizations, source, account and HelmReleases. The workloads stay, because Flux prunes nothing for a suspended Kustomization."""
     selector = f"{kinds.FLUX_TREE}={flux.name(puller)}"
-    own = client.find(kinds.KUSTOMIZATION, puller.home, optional=True)
+    own = client.find(kinds.KUSTOMIZATION, puller.controller_namespace, optional=True)
     roots = (flux.name(puller), flux.name(puller, "-first"))  # those of an earlier flux.yaml have no label
     own = [each for each in own if each["metadata"]["name"] in roots or labels.of(each).get(kinds.FLUX_TREE) == flux.name(puller)]
     own.sort(key=lambda each: each["metadata"]["name"] not in (*roots, flux.name(puller, "-parts")))
     doomed = [(kinds.KUSTOMIZATION, each) for each in own]
-    for kind, namespace in ((kinds.HELM_RELEASE, None), (REPOSITORY, puller.home), (kinds.SECRET, puller.home)):
+    for kind, namespace in ((kinds.HELM_RELEASE, None), (REPOSITORY, puller.controller_namespace), (kinds.SECRET, puller.controller_namespace)):
         doomed += [(kind, each) for each in client.find(kind, namespace, selector, optional=True)]
     doomed += _account(client, puller)
     for each in [] if check else own:
-        client.merge(kinds.KUSTOMIZATION, puller.home, each["metadata"]["name"], {"spec": {"suspend": True}})
+        client.merge(kinds.KUSTOMIZATION, puller.controller_namespace, each["metadata"]["name"], {"spec": {"suspend": True}})
     for kind, each in [] if check else doomed:
         client.delete(kind, each["metadata"]["namespace"], each["metadata"]["name"])
     # Flux needs a release's namespace to uninstall it. Without a working Flux, the removal of the namespace names what is left.
@@ -85,7 +89,7 @@ def leave(client: Client, puller: Puller, check: bool) -> Result:
 
 
 def _account(client: Client, puller: Puller) -> Iterator[tuple[Kind, Object]]:
-    for manifest in account.objects(puller.account_name, puller.home, puller.target):
+    for manifest in account.objects(puller.account_name, puller.controller_namespace, puller.target):
         kind = kinds.kind_of(manifest)
         if live := client.get(kind, manifest["metadata"]["namespace"], puller.account_name):
             yield kind, live

@@ -90,9 +90,9 @@ class Arrived:
 def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Result:
     """Write the files that differ, and remove those of earlier runs that are not wanted any more."""
     params = plain(params, "options")  # YAML can't represent the texts of a template engine
-    tree, environment = params["tree"], params["environment"]
-    root = _root(started.folder, tree["path"], environment, tree["state_dir"])
-    puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
+    gitops, environment = params["tree"], params["environment"]
+    root = _root(started.folder, gitops["path"], environment, gitops["state_dir"])
+    puller = Puller.of(gitops, environment, _in_repository(root / environment), params["namespace"])
     release = ApplySet(params["namespace"], params["namespace"])
     manifests = [*map(release.member, flatten(params["definitions"])), *flatten(params["others"], "others")]
     started_jobs = folder.jobs(root, environment)
@@ -122,17 +122,17 @@ def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, 
 def flux_sync(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> sync.Result:
     """Apply the objects of flux.yaml, or remove them with all that they have led to."""
     params = plain(params, "options")
-    tree, environment, kubeconfig = params["tree"], params["environment"], Path(params["kubeconfig"])
+    gitops, environment, kubeconfig = params["gitops"], params["environment"], Path(params["kubeconfig"])
     if check_mode and not kubeconfig.exists():
         return sync.Result()
     if params["state"] == "absent":
-        return sync.leave(Client.open(kubeconfig), Puller.of(tree, environment, "", params["namespace"]), check_mode)
-    root = _root(started.folder, tree.get("path"), environment, tree.get("state_dir"))
-    puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
+        return sync.leave(Client.open(kubeconfig), Puller.of(gitops, environment, "", params["namespace"]), check_mode)
+    root = _root(started.folder, gitops.get("path"), environment, gitops.get("state_dir"))
+    puller = Puller.of(gitops, environment, _in_repository(root / environment), params["namespace"])
     if unreadable := login.unreadable(puller.login_files, started.folder):
         raise InvalidInput("; ".join(map(str, unreadable)))
     files = [{"name": "login", "type": "Opaque", "key": key, "path": path} for key, path in login.paths(puller.login_files, started.folder).items()]
-    return sync.point(Client.open(kubeconfig), puller, read_secrets(files, puller.home, False), check_mode)
+    return sync.point(Client.open(kubeconfig), puller, read_secrets(files, puller.controller_namespace, False), check_mode)
 
 
 def gitops_info(
@@ -144,8 +144,8 @@ def gitops_info(
 ) -> Arrived:
     """Compare what is committed with what runs, until all services have arrived, one of them can't, or the time is over."""
     params = plain(params, "options")
-    puller = Puller.of(params["tree"], params["environment"], "", params["namespace"])
-    place = (started.folder / in_full(params["tree"].get("path") or "") / params["environment"]).resolve()
+    puller = Puller.of(params["gitops"], params["environment"], "", params["namespace"])
+    place = (started.folder / in_full(params["gitops"].get("path") or "") / params["environment"]).resolve()
     recorded, services = {name: each["image"] for name, each in params["recorded"].items()}, params["services"]
     for waited in clock.poll(params["wait"], _POLL_SECONDS):
         try:
@@ -184,7 +184,7 @@ def _for_controller(
         parts = flux.files(puller, services, bool(wanted), charts.callers(manifests, wanted))
         files = layout.below(ADMIN, parts | charts.files(puller, wanted)) | layout.forwarding(root / puller.environment)
         return files | {flux.FILE: arrange.documents(own)}, []
-    lost = bool(own) and params["tree"]["repository"] != puller.repository
+    lost = bool(own) and params["gitops"]["repository"] != puller.repository
     return {argocd.FILE: arrange.documents(own)} if own else {}, [_LOGIN_LEFT_OUT] * lost
 
 

@@ -54,12 +54,12 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
 
 
 def _puller(environment: EnvironmentLike) -> dict[str, str]:
-    """Name the object that flux.yaml or argocd.yaml of the environment's tree has."""
-    tree = environment.tree
-    if not tree:
+    """Name the object that flux.yaml or argocd.yaml of the GitOps repository has."""
+    gitops = environment.gitops
+    if not gitops:
         return {}
-    api_version, kind, namespace = _PULLERS.get(str(tree.get("controller")), _PULLERS["flux"])
-    return {"api_version": api_version, "kind": kind, "namespace": tree.get("namespace") or namespace, "name": f"slipway-{environment.name}"}
+    api_version, kind, namespace = _PULLERS.get(str(gitops.get("controller")), _PULLERS["flux"])
+    return {"api_version": api_version, "kind": kind, "namespace": gitops.get("namespace") or namespace, "name": f"slipway-{environment.name}"}
 
 
 _AWAKE = {"type": "dict", "options": {"days": TEXTS, "from": {"type": "raw"}, "to": {"type": "raw"}, "zone": TEXT}}

@@ -41,7 +41,7 @@ class Result:
 
 
 def environment_sleep(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    backend, step = StateBackend.of(params["home"]), params["step"]
+    backend, step = StateBackend.of(params["state_backend"]), params["step"]
     if params["deadline"] < 0:
         raise InvalidInput(f"deadline is {params['deadline']}: write the seconds to wait for running jobs, such as 600")
     sleeper = _sleeper(backend, params, progress)

@@ -62,8 +62,8 @@ class Watch:
 
     def run(self) -> NoReturn:
         project, need = self._project(), Need.DEPLOY
-        home = self.place.note.home
-        lock.take(self.place.project / home["state_dir"] / "watch.lock", os.getpid(), home["environment"])
+        state_backend = self.place.note.state_backend
+        lock.take(self.place.project / state_backend["state_dir"] / "watch.lock", os.getpid(), state_backend["environment"])
         # A release takes all services, so the migrations of all count, also of those that are not watched.
         consent = Consent(self.place.project, 0 if os.isatty(0) else None)
         consent.assume(project)
@@ -104,7 +104,7 @@ class Watch:
         return self.place.playbook("site" if site and site.has_plays else name, variables)
 
     def _obey_policy(self) -> None:
-        name, command = self.place.note.home["environment"], f"./slipway {self.place.inventory.name}"
+        name, command = self.place.note.state_backend["environment"], f"./slipway {self.place.inventory.name}"
         if self._gets_promotions():
             cause = f"{name} gets its versions by promotion, so a saved file would not arrive"
             raise _Guarded(f"{cause}. Commit it, and run: {command} ship VERSION")
@@ -117,7 +117,7 @@ class Watch:
         with suppress(SlipwayError):  # the release names a mistake in the policy
             if policy.load(Path(note.policy), keys=False).upstream_name:
                 return True
-        ledger = Path(self.place.project, note.home["state_dir"], "ledger.jsonl")
+        ledger = Path(self.place.project, note.state_backend["state_dir"], "ledger.jsonl")
         return ledger.is_file() and ledger.stat().st_size > 0
 
     def _round(self, project: Project, need: Need) -> Need:
@@ -177,7 +177,7 @@ class Watch:
         return syncing
 
     def _registries(self) -> access.Registries:
-        registry, aws = self.place.result("registry", fresh=False), self.place.note.home.get("aws") or {}
+        registry, aws = self.place.result("registry", fresh=False), self.place.note.state_backend.get("aws") or {}
         own = {"ca_file": registry["ca_file"], "auth_file": registry["auth_file"], "aws_profile": aws.get("profile")}
         return access.Registries(access.access(access.defaults() | own))
 

@@ -55,7 +55,7 @@ class ReleaseChecks:
         self._state, self._now, self._started, self._check = state, now, started, check
         self._purpose = state.scope["purpose"]
         self._listing, self._warnings = listing, listing.warnings
-        if state.unknown and not state.scope["tree"]:
+        if state.unknown and not state.scope["gitops"]:
             raise Unreachable(f"nothing was released, because it is unknown what {state.environment} runs: {state.unknown}")
 
     def rollback(self, revision: str) -> Admitted:
@@ -121,14 +121,14 @@ class ReleaseChecks:
     def _refuse_reverted(self, new: Mapping[str, Served]) -> None:
         """A person has taken a version away with ``git revert``. Only a promotion or a rollback brings it back."""
         state = self._state
-        if not state.scope["tree"]:
+        if not state.scope["gitops"]:
             return
         written = versions(state.present)
         changing = [name for name in sorted(new.keys() & written.keys()) if new[name].image != written[name].image]
         if self._purpose == "promote":
             promotion = Promotion.of(state.scope["promotion"])
             changing = [name for name in changing if not (promotion.back or promotion.covers(name))]
-        clone = Clone.at(Path(state.scope["tree"], state.environment)) if changing else None
+        clone = Clone.at(Path(state.scope["gitops"], state.environment)) if changing else None
         for name in changing:
             if clone and (revert := clone.revert_of(name, new[name].image)):
                 back = self._started.command("promote", rollback=True, version=written[name].tag, service=name)

@@ -78,9 +78,9 @@ class ReleaseState:
     @cached_property
     def present(self) -> Sequence[Object]:
         """The manifests at the place that the run changes: the tree, or the cluster."""
-        if not self.scope["tree"]:
+        if not self.scope["gitops"]:
             return self.current.manifests if self.current else ()
-        return gitops_repository.services_in(Path(self.scope["tree"], self.environment))
+        return gitops_repository.services_in(Path(self.scope["gitops"], self.environment))
 
     def served(self, listed: Collection[str]) -> dict[str, Served]:
         """Return the services. Older records do not tell which were removed, so there only those in ``listed`` or in the tree count."""

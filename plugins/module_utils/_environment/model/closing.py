@@ -72,7 +72,7 @@ def _next_steps(environment: Environment, command: Command, cli_prefix: str) -> 
         *(f"{cli_prefix} logs {name}  # --help lists the other daily commands" for name in released[:1]),
         *_password(environment, cli_prefix),
         f"{command('verify')}  # collect evidence that all of this works",
-        *([] if environment.tree else [f"{command('rollback')}  # return to the previous release"]),
+        *([] if environment.gitops else [f"{command('rollback')}  # return to the previous release"]),
         *(f"change a line in {source} and run it again to roll out a new version" for source in sources[:1]),
     ]
 

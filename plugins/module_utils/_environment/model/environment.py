@@ -289,12 +289,12 @@ class Environment:
         return [*self.tagged, *by_digest]
 
     @property
-    def tree(self) -> dict[str, Any]:
+    def gitops(self) -> dict[str, Any]:
         """The place for the manifests of a cluster that pulls them. Empty if runs apply them."""
-        tree = self.settings.slipway_tree
-        if not tree.get("path"):
+        gitops = self.settings.slipway_tree
+        if not gitops.get("path"):
             return {}
-        return {**tree, "path": in_full(tree["path"]), "state_dir": self.settings.slipway_state_dir}
+        return {**gitops, "path": in_full(gitops["path"]), "state_dir": self.settings.slipway_state_dir}
 
     @property
     def repositories(self) -> list[str]:

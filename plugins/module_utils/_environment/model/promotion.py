@@ -121,7 +121,7 @@ class Promotion:
     @property
     def _pulls(self) -> bool:
         """A cluster that pulls its state gets the version later."""
-        return bool(self.settings.environment.tree)
+        return bool(self.settings.environment.gitops)
 
     @property
     def _kubeconfig(self) -> str:

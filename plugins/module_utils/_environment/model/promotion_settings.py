@@ -89,7 +89,7 @@ class PromotionSettings:
     @property
     def store(self) -> dict[str, Any]:
         """The options for the place of waiting plans. A cluster that pulls its state may be out of reach."""
-        return {"store": self.environment.store, "store_optional": bool(self.environment.tree)}
+        return {"store": self.environment.store, "store_optional": bool(self.environment.gitops)}
 
     def view(self) -> dict[str, Any]:
         environment, settings = self.environment, self.environment.settings
@@ -160,8 +160,8 @@ class PromotionSettings:
             "project_dir": settings.slipway_project_dir,
             "state_dir": settings.slipway_state_dir,
             "ledger": self.ledger,
-            "tree": self._first("__tree", otherwise=environment.tree).get("path"),
-            "pulls": bool(environment.tree),
+            "gitops": self._first("__gitops", otherwise=environment.gitops).get("path"),
+            "pulls": bool(environment.gitops),
             "pins": settings.registry_provider in ("ecr", "local"),
             "rejections": self.rejections(),
             "purpose": purpose or kept,

@@ -21,7 +21,7 @@ def secrets(environment: Environment, service: str) -> list[Mapping[str, Any]]:
 def answer(environment: Environment, value: Value) -> dict[str, Any]:
     """``outputs``: the folders that steps write, whose files so need no commit."""
     settings, signer = environment.settings, value("promotion_signer") or {}
-    outputs = [settings.slipway_state_dir, environment.tree.get("path"), settings.slipway_backups.get("path")]
+    outputs = [settings.slipway_state_dir, environment.gitops.get("path"), settings.slipway_backups.get("path")]
     return {
         "secrets": value("__slipway_values")["report"],
         "images": [image["image"] for image in environment.score["images"]],

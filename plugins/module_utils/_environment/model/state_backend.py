@@ -13,8 +13,8 @@ _PATHS = ("slipway_project_dir", *FILES)
 """Settings whose paths appear in results."""
 
 
-def home(settings: Settings, own_kubeconfig: str = "") -> dict[str, Any]:
-    """Return the option ``home`` of modules; empty if the inventory has a mistake, which could lead to another cluster."""
+def option(settings: Settings, own_kubeconfig: str = "") -> dict[str, Any]:
+    """Return the option ``state_backend`` of modules; empty if the inventory has a mistake, which could lead to another cluster."""
     if checks.missing(settings) or checks.mistakes(settings):
         return {}
     provider = settings.cluster_provider

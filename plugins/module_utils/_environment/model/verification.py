@@ -94,4 +94,4 @@ def attestations(environment: Environment, verdicts: Sequence[Result]) -> list[d
     own = [verdict for verdict in verdicts if verdict["image"].startswith(f"{registry}/")]
     said = [statement for verdict in own for statement in verified(environment, verdict, verdict["image"])]
     # In a cluster that pulls its state, no release has said so.
-    return [*said, *(deployed(environment, [verdict["image"]]) for verdict in own if environment.tree)]
+    return [*said, *(deployed(environment, [verdict["image"]]) for verdict in own if environment.gitops)]

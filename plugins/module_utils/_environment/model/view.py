@@ -37,7 +37,7 @@ def view(
         "on_aws": settings.on_aws,
         **_cluster(environment),
         "store": environment.store,
-        "home": state_backend.home(settings, environment.own_kubeconfig),
+        "state_backend": state_backend.option(settings, environment.own_kubeconfig),
         "network": environment.network,
         "tools": environment.tools,
         "reserved": environment.reserved,
@@ -127,7 +127,7 @@ def _services(environment: Environment) -> dict[str, Any]:
         "domain_from": environment.kubeconfig if environment.settings.asks_router else None,
         "route_limits": list(environment.score.get("route_limits") or ()),
         "route_namespaces": environment.route_namespaces,
-        "tree": environment.tree,
+        "gitops": environment.gitops,
     }
 
 

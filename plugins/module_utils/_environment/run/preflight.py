@@ -55,7 +55,7 @@ class Request:
     ``files``: paths by setting, empty if unset; ``asked``: the tags of this run; ``tags``: all known tags; ``absent``: names of missing results of
     earlier runs; ``problems``: those that other checks found.
     ``nodes``: "new" or "existing" if the run starts the nodes of the embedded cluster.
-    ``builds``, ``architecture``, ``mixed_nodes``, ``skipped`` and ``has_home``: as the options of the module.
+    ``builds``, ``architecture``, ``mixed_nodes``, ``skipped`` and ``has_state_backend``: as the options of the module.
     """
 
     environment: str
@@ -80,7 +80,7 @@ class Request:
     architecture: str = ""
     mixed_nodes: Sequence[str] = ()
     skipped: Sequence[str] = ()
-    has_home: bool = True
+    has_state_backend: bool = True
 
 
 @dataclass(frozen=True)
@@ -261,7 +261,7 @@ def _tags(request: Request) -> Iterable[Problem]:
 
 
 def _absent(request: Request) -> Iterable[Problem]:
-    if request.absent and not request.has_home:
+    if request.absent and not request.has_state_backend:
         if not any(problem.stops for problem in (*_settings(request), *request.problems)):
             yield Problem(_RESULTS, "no results can be read until the inventory is right")
     elif request.absent and request.absent_because:

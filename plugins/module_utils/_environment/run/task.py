@@ -135,19 +135,19 @@ def _account(
 
 
 def results(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Kept:
-    backend = StateBackend.of(params["home"]) if params["home"] and not check_mode else None
+    backend = StateBackend.of(params["state_backend"]) if params["state_backend"] and not check_mode else None
     if params["state"] == "absent":
         return kept.Kept(state.forget(backend) if backend else [])
-    borrowed = guest.BORROWED if params["home"] and StateBackend.of(params["home"]).host else ()
+    borrowed = guest.BORROWED if params["state_backend"] and StateBackend.of(params["state_backend"]).host else ()
     done = kept.keep(Path(params["directory"]), {name: value for name, value in params["values"].items() if name not in borrowed}, check_mode)
     return replace(done, warnings=state.save(backend, done.names)) if backend else done
 
 
 def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.StoredResults:
     """Return stored results as data. ``include_vars`` would evaluate them as templates, although they may contain foreign text."""
-    if not params["home"]:
+    if not params["state_backend"]:
         return kept.find(Path(params["directory"]))
-    backend = StateBackend.of(params["home"])
+    backend = StateBackend.of(params["state_backend"])
     fetched = state.fetch(backend)
     if params.get("admin_only"):
         fetched = _for_an_admin(fetched, backend)

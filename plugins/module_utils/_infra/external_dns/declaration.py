@@ -53,7 +53,7 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
         "search": not item or item.get("install") is False,
         "earlier": result,
     }
-    waits = is_on(settings) and result and settings.ingress_provider == "aws" and not environment.tree
+    waits = is_on(settings) and result and settings.ingress_provider == "aws" and not environment.gitops
     services = (environment.results.of("release").get("services") or {}).values() if waits else ()
     awaited = sorted({str(urlsplit(url).hostname) for service in services for url in service.get("urls") or ()})
     return {"used": is_on(settings) or bool(result), "context": context, "awaited": awaited}

@@ -22,7 +22,7 @@ _ATTEMPTS = 2  # somebody may be waiting for a rollback
 
 @dataclass(frozen=True)
 class StateBackend:
-    """The option ``home`` (doc_fragments/home.py)."""
+    """The option ``state_backend`` (doc_fragments/state_backend.py)."""
 
     environment: str
     provider: str
@@ -40,7 +40,7 @@ class StateBackend:
     @classmethod
     def of(cls, option: Mapping[str, Any]) -> StateBackend:
         if not option:
-            raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
+            raise InvalidInput("state_backend is missing: in a playbook with Slipway's vars.yml, pass slipway.state_backend")
         return cls(**{**option, "kubeconfig": Path(option["kubeconfig"]), "state_dir": Path(option["state_dir"])})
 
     @property

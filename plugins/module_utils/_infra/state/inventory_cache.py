@@ -31,14 +31,14 @@ _UNREADABLE = (OSError, ValueError, SlipwayError)
 
 @dataclass(frozen=True)
 class Note:
-    """The answer of the step ``inventory_cache``. It has no secret. ``home``: the option of modules.
+    """The answer of the step ``inventory_cache``. It has no secret. ``state_backend``: the option of modules.
 
     ``sources``: the files and folders that it came from, besides the inventory and Ansible's settings; None if it also
     came from something else, such as a lookup. ``digest``: that of all these when the note was made. ``scores``: the
     score.yaml of each service. ``promotion``: the registries of promotions, and the access to them.
     """
 
-    home: dict[str, Any]
+    state_backend: dict[str, Any]
     policy: str
     services: list[str]
     tools_namespace: str

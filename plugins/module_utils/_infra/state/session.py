@@ -123,7 +123,7 @@ class EnvironmentSession:
     def kubeconfig(self) -> Path:
         if own := own_kubeconfig():
             return own
-        path = self.project / str(self.note.home["kubeconfig"])
+        path = self.project / str(self.note.state_backend["kubeconfig"])
         unknown = "" if path.exists() else self._fetch()
         if not path.exists():
             create = f"./slipway {self.inventory.name} deploy"
@@ -132,11 +132,11 @@ class EnvironmentSession:
 
     @cached_property
     def kubectl(self) -> Kubectl:
-        return Kubectl.find(self.kubeconfig, self.note.home["services_namespace"], self.progress)
+        return Kubectl.find(self.kubeconfig, self.note.state_backend["services_namespace"], self.progress)
 
     def result(self, role: str, fresh: bool = True) -> dict[str, Any]:
         """Return the last result of a role, or {} if it never ran. Without ``fresh``, this machine's copy will do, which is a second faster."""
-        folder, host = self.project / self.note.home["state_dir"], self.note.home.get("host")
+        folder, host = self.project / self.note.state_backend["state_dir"], self.note.state_backend.get("host")
         path = (folder.parent / host if host and f"{role}_result" in BORROWED else folder) / f"results/{role}_result.json"
         unknown = self._fetch() if fresh or not path.exists() else ""
         if unknown and not path.exists():
@@ -146,11 +146,11 @@ class EnvironmentSession:
     def check_confirm(self) -> None:
         """Refuse an answer that names another environment, also where nothing would ask: the user meant that one."""
         if self.confirm not in (None, self.inventory.name):
-            Change(self.note.home["environment"], Path(self.note.policy), "").check(self.confirm or "", _CONFIRM)
+            Change(self.note.state_backend["environment"], Path(self.note.policy), "").check(self.confirm or "", _CONFIRM)
 
     def ask(self, action: str) -> str:
         """Return the environment's name if it has a policy and the user has confirmed the action, or "" if it has none."""
-        change = Change(self.note.home["environment"], Path(self.note.policy), printable(action))
+        change = Change(self.note.state_backend["environment"], Path(self.note.policy), printable(action))
         if not change.guarded:
             return ""
         change.check(_typed(change.question) if self.confirm is None else self.confirm, _CONFIRM)
@@ -162,7 +162,7 @@ class EnvironmentSession:
             from ansible_collections.slipway.platform.plugins.module_utils._infra.state import confirmation, task
             from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
-            store = Store.of(self.note.home | {"kubeconfig": self.kubeconfig})
+            store = Store.of(self.note.state_backend | {"kubeconfig": self.kubeconfig})
             confirmation.record(store, environment, printable(action), task.caller(), utc_now())
 
     def _fetch(self) -> str:
@@ -170,9 +170,9 @@ class EnvironmentSession:
         from ansible_collections.slipway.platform.plugins.module_utils._infra.state import state
         from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 
-        home = self.note.home | {key: self.project / self.note.home[key] for key in ("kubeconfig", "state_dir")}
-        home |= {"kubeconfig": self.kubeconfig} if os.environ.get(OWN_KUBECONFIG) else {}
-        fetched = state.fetch(StateBackend.of(home))
+        state_backend = self.note.state_backend | {key: self.project / self.note.state_backend[key] for key in ("kubeconfig", "state_dir")}
+        state_backend |= {"kubeconfig": self.kubeconfig} if os.environ.get(OWN_KUBECONFIG) else {}
+        fetched = state.fetch(StateBackend.of(state_backend))
         self.limited = fetched.limited
         return fetched.unknown
 

@@ -51,7 +51,7 @@ class Consented:
 
 
 def lease(params: dict[str, Any], check_mode: bool, progress: Progress) -> Held:
-    backend, fence = StateBackend.of(params["home"]), _fence.RUN
+    backend, fence = StateBackend.of(params["state_backend"]), _fence.RUN
     if params["state"] == "released":
         if fence.news():
             fence.give_up()
@@ -70,13 +70,13 @@ def lease(params: dict[str, Any], check_mode: bool, progress: Progress) -> Held:
 
 
 def kubeconfig(params: dict[str, Any], check_mode: bool, progress: Progress) -> access.Written:
-    backend = StateBackend.of(params["home"])
+    backend = StateBackend.of(params["state_backend"])
     backend.find()
     return access.write(backend, Path(params["path"]).absolute(), check_mode)
 
 
 def consent(params: dict[str, Any], check_mode: bool, progress: Progress) -> Consented:
-    backend = StateBackend.of(params["home"])
+    backend = StateBackend.of(params["state_backend"])
     change = Change(backend.environment, Path(params["policy"]), printable(params["change"]), bool(params.get("always")))
     if not (change.guarded or change.always):
         return Consented()

@@ -18,19 +18,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 
 
-def look(site: Mapping[str, Any], host: str, backup_folder: str, started: Started) -> str:
+def look(environment: Mapping[str, Any], host: str, backup_folder: str, started: Started) -> str:
     """Return the advice; empty if a restart explains nothing, or this user can't see the nodes.
 
     ``host``: the environment that runs a guest's cluster. ``backup_folder``: the backup storage, if it is a folder.
     """
-    cluster, podman = site["results"].get("kind_result", {}), shutil.which("podman")
+    cluster, podman = environment["results"].get("kind_result", {}), shutil.which("podman")
     if not cluster.get("nodes") or podman is None or os.geteuid() != 0:
         return ""
     try:
         engine = Engine(podman, _podman.environment(build_cache.cache_dir()))
         running = engine.processes(cluster["name"])
         stopped = sorted(engine.nodes(cluster["name"]).keys() - running.keys())
-        used = site["results"].get("backup_result", {}).get("location")  # it may be in another checkout
+        used = environment["results"].get("backup_result", {}).get("location")  # it may be in another checkout
         needs_mount = backup_folder and not stopped
         unmounted = backup_mount.unmounted(running, Path(used or backup_folder)) if needs_mount else []
     except (SlipwayError, OSError) as error:

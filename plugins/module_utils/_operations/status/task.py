@@ -69,37 +69,37 @@ def environment_status(params: dict[str, Any], check_mode: bool, progress: Progr
 
 
 def _status(params: Mapping[str, Any], progress: Progress, run: Run, started: Started) -> Result:
-    ask, site = _Asker(run, progress), params["site"]
+    ask, environment = _Asker(run, progress), params["environment"]
     versions, pulled = _versions(ask, params)
     if params.get("limited"):
         return _limited(ask, params, versions, pulled)
-    backups = _backups(ask, site)
-    if params["home"]:
-        ask("the Lease", "lease", {"home": params["home"], "required": False})
+    backups = _backups(ask, environment)
+    if params["state_backend"]:
+        ask("the Lease", "lease", {"state_backend": params["state_backend"], "required": False})
     unused = {} if params["asleep"] else _unused(ask, params, started.command("delete"))
     unknown = str(unused.get("msg", ""))
     found = faults(versions, pulled.get("findings", ()), backups["findings"])
     # Asking podman takes time, so a healthy environment is spared it.
-    host = (params["home"] or {}).get("host") or ""
-    advice = restart.look(site, host, backups.get("folder", ""), started) if unknown or any(found.values()) else ""
+    host = (params["state_backend"] or {}).get("host") or ""
+    advice = restart.look(environment, host, backups.get("folder", ""), started) if unknown or any(found.values()) else ""
     return Result(dict(versions), found, unknown, ask.warnings, backups.get("checks", []), unused.get("unused", []), advice)
 
 
-def _backups(ask: _Asker, site: Mapping[str, Any]) -> Answer:
+def _backups(ask: _Asker, environment: Mapping[str, Any]) -> Answer:
     """Return the result of ``backup_status``. That step belongs to an add-on, so only a user of it asks."""
-    if not site["backups"]:
+    if not environment["backups"]:
         ask.progress("This environment has no backups; slipway_backups in its inventory turns them on")
         return {"findings": []}
-    cli_prefix = site["commands"].get("cli_prefix", "")
-    return ask("the backups", "backup_status", {"site": site}, lambda line: ask.progress(with_verbs(line, cli_prefix)))
+    cli_prefix = environment["commands"].get("cli_prefix", "")
+    return ask("the backups", "backup_status", {"environment": environment}, lambda line: ask.progress(with_verbs(line, cli_prefix)))
 
 
 def _limited(ask: _Asker, params: Mapping[str, Any], versions: Answer, pulled: Answer) -> Result:
     """End the status of a caller who has only the published state."""
-    site, why = params["site"], "only the role admin may read the Secrets of the state"
+    environment, why = params["environment"], "only the role admin may read the Secrets of the state"
     ask.progress(f"backups, recorded changes and the Lease are unknown: {why}")
     unknown = {"check": "last backup", "verdict": str(Verdict.UNKNOWN), "reason": why}
-    backups = [{"subject": site["state"]["environment"], **unknown}] if site["backups"] else []
+    backups = [{"subject": environment["state"]["environment"], **unknown}] if environment["backups"] else []
     found = faults(versions, pulled.get("findings", ()), backups)
     return Result(dict(versions), found, why, ask.warnings, backups, [], "")
 
@@ -120,24 +120,24 @@ def _other_than(verdict: Verdict, findings: Sequence[Answer]) -> bool:
 
 def _versions(ask: _Asker, params: Mapping[str, Any]) -> tuple[Answer, Answer]:
     """Return the results of ``promotion_status`` and, for a cluster that pulls its state, of ``gitops_info``."""
-    site, tree = params["site"], params["tree"]
-    store, namespace = site["state"], site["services_namespace"]
+    environment, gitops = params["environment"], params["gitops"]
+    store, namespace = environment["state"], environment["services_namespace"]
     place = {"kubeconfig": store["kubeconfig"], "namespace": namespace}
     ledger = ask("the ledger", "promotion_ledger", _ledger(params))
     kept = {"store": store, "store_optional": True, "namespace": namespace, "directory": params["directory"]}
     waiting = ask("the waiting promotions", "promotion_waiting", kept)
-    released = list(site["results"].get("release_result", {}).get("services", ()))
-    committed = {**place, "tree": tree, "environment": store["environment"], "services": released}
+    released = list(environment["results"].get("release_result", {}).get("services", ()))
+    committed = {**place, "gitops": gitops, "environment": store["environment"], "services": released}
     ask_tree = ask.optional if params.get("limited") else ask
-    pulled = ask_tree("the committed versions", "gitops_info", committed) if tree else {}
-    rollout = {} if tree else ask.optional("the rollout", "rollout", {**place, "name": namespace})
+    pulled = ask_tree("the committed versions", "gitops_info", committed) if gitops else {}
+    rollout = {} if gitops else ask.optional("the rollout", "rollout", {**place, "name": namespace})
     here = {
         **place,
         "name": store["environment"],
         "ledger": params["ledger"],
         "plans": waiting["plans"] or [""],  # an empty list would mean the file plan.json
-        "pulls": bool(tree),
-        "gateway": site["results"].get("ingress_result", {}),
+        "pulls": bool(gitops),
+        "gateway": environment["results"].get("ingress_result", {}),
         "committed": pulled.get("committed", {}),
         "rollouts": rollout.get("services", []),
         "problem": ledger["problem"] or rollout.get("msg", "") or pulled.get("msg", ""),
@@ -146,27 +146,27 @@ def _versions(ask: _Asker, params: Mapping[str, Any]) -> tuple[Answer, Answer]:
 
 
 def _ledger(params: Mapping[str, Any]) -> dict[str, Any]:
-    site, names = params["site"], [each["name"] for each in params["services"] if "name" in each]
+    environment, names = params["environment"], [each["name"] for each in params["services"] if "name" in each]
     return {
         **{name: params[name] for name in ("ledger", "policy", "environments", "ca_file", "auth_file")},
-        "environment": site["state"]["environment"],
-        "store": site["state"],
+        "environment": environment["state"]["environment"],
+        "store": environment["state"],
         "repositories": [f"{params['destination']}/{name}" for name in names if params["destination"]],
         "upstream_repositories": [f"{params['source']}/{name}" for name in names if params["source"]],
-        "aws_profile": site["aws"]["profile"],
+        "aws_profile": environment["aws"]["profile"],
         "optional": True,
     }
 
 
 def _unused(ask: _Asker, params: Mapping[str, Any], delete: str) -> Answer:
     """Name the data that no service uses. If that is unknown, ``msg`` says why."""
-    site = params["site"]
-    postgres = site["results"].get("postgres_result", {})
+    environment = params["environment"]
+    postgres = environment["results"].get("postgres_result", {})
     options = {
-        **site["aws"],
+        **environment["aws"],
         **{name: postgres.get("psql", {}).get(name) for name in ("namespace", "pod", "administrator")},
-        **{name: site[name] for name in ("services_namespace", "store_namespace")},
-        "kubeconfig": site["state"]["kubeconfig"],
+        **{name: environment[name] for name in ("services_namespace", "store_namespace")},
+        "kubeconfig": environment["state"]["kubeconfig"],
         "server_namespaces": params["server_namespaces"],
         "services": params["services"],
         "bindings": postgres.get("bindings"),
@@ -174,5 +174,5 @@ def _unused(ask: _Asker, params: Mapping[str, Any], delete: str) -> Answer:
     }
     found = ask.optional("unused data", "unused_data", options)
     if "unused" in found:
-        ask.optional("kept copies", "backup_copy", {"site": site})
+        ask.optional("kept copies", "backup_copy", {"environment": environment})
     return found

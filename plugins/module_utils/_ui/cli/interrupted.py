@@ -20,7 +20,7 @@ _SECONDS = 10
 
 def lines(place: EnvironmentSession, playbook: str) -> Iterator[str]:
     try:
-        client, namespace = Client.open(place.kubeconfig), place.note.home["services_namespace"]
+        client, namespace = Client.open(place.kubeconfig), place.note.state_backend["services_namespace"]
         client.until = client.clock() + _SECONDS
         revisions, pods = history.read(client, namespace, namespace), client.find(POD, namespace)
     except SlipwayError as error:

@@ -54,11 +54,11 @@ def inventory_cache(
     """
     constant = constants.are_constant([*DEFAULTS, *(f"promotion_{name}" for name in ("policy", *_OF_PROMOTIONS))], variables)
     sources = [*params["files"], *plugins] if constant and plugins is not None else None
-    if params["home"] and not check_mode:
+    if params["state_backend"] and not check_mode:
         policy = str(Path(params["policy"]).absolute())
         scores = [str(score_file(each, Path(params["project_dir"] or ""))) for each in params["sources"]]
         promotion = {name: str(params["promotion"].get(name, "")) for name in (*_OF_PROMOTIONS, "aws_profile")}
-        note = Note(params["home"], policy, params["services"], params["tools_namespace"], sources, scores=scores)
+        note = Note(params["state_backend"], policy, params["services"], params["tools_namespace"], sources, scores=scores)
         replace(note, promotion=promotion).write(Path(params["path"]))
     return Noted()
 

@@ -67,7 +67,7 @@ def test_lookups_and_actions_of_the_core_load_only_declarations() -> None:
 def test_without_addons_their_settings_are_unknown_and_empty() -> None:
     inventory = LOCAL | {"slipway_backups": {"keep": "1d"}, "slipway_tree": {"path": "/gitops"}}
     whole, core = run([], inventory), run([], inventory, with_addons=False)
-    for setting, key in (("slipway_backups", "backups"), ("slipway_tree", "tree")):
+    for setting, key in (("slipway_backups", "backups"), ("slipway_tree", "gitops")):
         assert setting in whole["settings"]
         assert whole["view"][key]
         assert setting not in core["settings"]

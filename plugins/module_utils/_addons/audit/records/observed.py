@@ -45,7 +45,7 @@ def _by_provider(in_cluster: Judge, on_aws: Callable[[Records, CloudWatch], Iter
         if _made(records).get("profile", "off") == "off":  # other tools may do the work
             return [fallback(failed(records, "observability_profile is off", "set observability_profile: minimal, and run `site.yml`"))]
         if "cloudwatch" in _made(records):
-            return on_aws(records, records.context.once("cloudwatch", lambda: CloudWatch.of(_made(records), records.site["aws"]["profile"])))
+            return on_aws(records, records.context.once("cloudwatch", lambda: CloudWatch.of(_made(records), records.environment["aws"]["profile"])))
         return in_cluster(records)
 
     return of

@@ -40,7 +40,7 @@ def _drill(records: Records, settings: Settings) -> tuple[Fact, dict[str, str]]:
 def backups(records: Records, settings: Settings) -> Iterator[Fact]:
     """A backup that exists is configured. It is proven once a drill has restored it."""
     drill, _ = _drill(records, settings)
-    checks = task.backup_status({"site": records.site}, True, lambda _line: None).checks
+    checks = task.backup_status({"environment": records.environment}, True, lambda _line: None).checks
     tried = any((check["check"], check["verdict"]) == (task.DRILL, Verdict.GOOD) for check in checks)
     for check in checks:
         subject, verdict = f"backup of {check['subject']}", Verdict(check["verdict"])
@@ -61,7 +61,7 @@ def backups(records: Records, settings: Settings) -> Iterator[Fact]:
 
 def _unsaved(records: Records) -> Iterator[Fact]:
     """Find the data of other workloads that is no part of the backups."""
-    parts = declared(records.site["results"]) if records.other_workloads else []
+    parts = declared(records.environment["results"]) if records.other_workloads else []
     known = {(part.namespace, part.claim) for part in parts}
     for one in records.other_workloads:
         claims = {name for each in (one, *map(Workload, one.pods)) for name in each.claims}
@@ -97,4 +97,4 @@ def goals(records: Records, settings: Settings) -> Iterator[Fact]:
 def facts(records: Records, topic: str) -> Iterator[Fact]:
     """Judge an environment that has backups."""
     of_topic = {"backups": backups, "plan": plan, "goals": goals}[topic]
-    return of_topic(records, Given.of(records.site["backups"]).settings)
+    return of_topic(records, Given.of(records.environment["backups"]).settings)

@@ -79,7 +79,7 @@ def _delivered(records: Records, service: Service, text: str) -> tuple[Fact, boo
 
 def secrets(records: Records) -> Iterator[Fact]:
     provider = stores.provider(records.result("secrets").get("provider", ""))
-    store = provider.title.format(namespace=records.site["store_namespace"])
+    store = provider.title.format(namespace=records.environment["store_namespace"])
 
     def of(service: Service) -> Iterator[Fact]:
         read, has_any = _delivered(records, service, f"its Secrets come from {store}")

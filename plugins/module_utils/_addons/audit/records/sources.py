@@ -65,12 +65,12 @@ class Stored:
 
 class Records:
     def __init__(self, context: AuditContext) -> None:
-        self.context, self.given, self.site = context, context.environment, context.environment["site"]
+        self.context, self.given, self.environment = context, context.environment, context.environment["site"]
         self.client, self.now = context.cluster.client, context.now
-        self.namespace: str = self.site["services_namespace"]
-        self.name: str = self.site["state"]["environment"]
+        self.namespace: str = self.environment["services_namespace"]
+        self.name: str = self.environment["state"]["environment"]
         self.folder = Path(self.given["state_dir"])
-        self.store = Store(self.client, self.site["state"]["namespace"], self.name)
+        self.store = Store(self.client, self.environment["state"]["namespace"], self.name)
         self._reading = Lock()
 
     def __str__(self) -> str:
@@ -78,7 +78,7 @@ class Records:
 
     def result(self, role: str) -> Mapping[str, Any]:
         """Return the result of a role's last run; empty if it has never run."""
-        return self.site["results"].get(f"{role}_result") or {}
+        return self.environment["results"].get(f"{role}_result") or {}
 
     @property
     def ca_file(self) -> Path | None:
@@ -150,13 +150,13 @@ class Records:
 
     @cached_property
     def access(self) -> access.Access:
-        given = {name: self.site["registry"].get(name) or "" for name in ("ca_file", "auth_file", "aws_profile")}
+        given = {name: self.environment["registry"].get(name) or "" for name in ("ca_file", "auth_file", "aws_profile")}
         found = access.access(access.defaults() | given)
         return replace(found, request_timeout=_SECONDS, deadline=_SECONDS + _SECONDS_FOR_EACH * len(self.given["services"]))
 
     def is_ours(self, image: str) -> bool:
         """Tell whether an image is named by digest in a registry of the environment. The audit asks no other registry."""
-        places = (self.site["registry"].get(name) for name in ("host", "promoted"))
+        places = (self.environment["registry"].get(name) for name in ("host", "promoted"))
         return "@" in image and any(place and image.startswith(f"{place}/") for place in places)
 
     def stored(self, image: str) -> Stored:

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.audit.sna
 
 
 def _recovery(topic: str, records: Records) -> Iterable[Fact]:
-    if not records.site["backups"]:
+    if not records.environment["backups"]:
         fix = "set slipway_backups in its inventory (docs/operate/backups.md)"
         return [unknown(records, "Slipway saves nothing of it", fix)]
     # Only this file needs the add-on backup, so an audit also works without that.

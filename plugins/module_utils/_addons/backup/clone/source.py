@@ -23,7 +23,7 @@ def reach(name: str, project_dir: Path, target: BackupContext, roles: Collection
         raise InvalidInput(f"{project_dir / 'inventories'} has no environment {name!r}; {did_you_mean(name, known)}")
     os.environ.pop(OWN_KUBECONFIG, None)  # it leads to the target
     place = EnvironmentSession(project_dir, os.path.abspath(sys.argv[0]), known[name], None, target.progress)  # noqa: PTH100 - a link into a Python environment must stay one
-    home = place.note.home
+    home = place.note.state_backend
     if home["environment"] == target.environment:
         raise InvalidInput(f"the inventory {known[name]} describes {target.environment}, too: an environment can't be its own source")
     kubeconfig = place.kubeconfig

@@ -25,7 +25,7 @@ _CARRIERS: Mapping[str, Callable[[BackupContext, BackupContext, plan.Step, str],
 
 
 def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -> Prepared:
-    context, name, project_dir = context_of(params["site"], progress, with_store=False), params["source"], Path(params["project_dir"])
+    context, name, project_dir = context_of(params["environment"], progress, with_store=False), params["source"], Path(params["project_dir"])
     plan.check_allowed(context.environment, name, params["settings"])
     swaps, asked = Swaps.of(context), {"from": name, "service": params["service"], "resource": params["resource"]}
     if begun := swaps.interrupted(PLAYBOOK, asked):
@@ -37,7 +37,7 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
     steps, lines = plan.steps(wanted, declared(origin.results), scripts, params["settings"]["leave"])
     if not steps:
         raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))
-    plan.check_exposure(steps, params["settings"]["unmasked"], bool(params["site"]["backups"]))
+    plan.check_exposure(steps, params["settings"]["unmasked"], bool(params["environment"]["backups"]))
     action = plan.action(name, steps)
     if check_mode:
         for line in (*lines, CheckModeMessage(f"Would {action}")):

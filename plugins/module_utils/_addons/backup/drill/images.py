@@ -15,9 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
 
-def read(context: BackupContext, site: Mapping[str, Any]) -> tuple[Coverage, list[str]]:
+def read(context: BackupContext, environment: Mapping[str, Any]) -> tuple[Coverage, list[str]]:
     """Return what was read, and the problems."""
-    repository, request = saved.Saved(context.store), Request.of(site)
+    repository, request = saved.Saved(context.store), Request.of(environment)
     coverage = Coverage.of("all data of the repository state")
     if fault := repository.fault():
         return coverage, [f"{fault}. Run `backup.yml`, which repairs it, and saves the images anew"]

@@ -57,8 +57,8 @@ class Result:
 
 def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
     params = plain(params, "options")
-    given, context = Given.of(params["site"]["backups"]), context_of(params["site"], progress, with_store=False)
-    backend = StateBackend.of(params["home"])
+    given, context = Given.of(params["environment"]["backups"]), context_of(params["environment"], progress, with_store=False)
+    backend = StateBackend.of(params["state_backend"])
     _check(params)
     outcome = Outcome(given.environment, "person" if given.key else "environment", context.clock, context.clock.now())
     outcome.parts = [Measured(target) for _, same in by_kind(declared(context.results), context) for target in same]
@@ -75,7 +75,7 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
         return Result({}, [], outcome.report(), outcome.warnings())
     if context.store:
         with outcome.checking("images", ENVIRONMENT), Ticker(progress).during("Reading the saved records and images"):
-            outcome.note(ENVIRONMENT, "images", *images.read(context, params["site"]))
+            outcome.note(ENVIRONMENT, "images", *images.read(context, params["environment"]))
     tried = None
     if context.store and outcome.parts:
         with sandbox.opened(client, Kubectl.find(context.kubeconfig, params["namespace"], progress), context.clock, progress) as box:
@@ -103,7 +103,7 @@ def _with_trial(result: Result, tried: TrialOutcome, context: BackupContext) -> 
 
 
 def _check(params: Mapping[str, Any]) -> None:
-    if params["site"]["history"]:
+    if params["environment"]["history"]:
         raise InvalidInput("a drill compares the backups with the live data, so it reads only the current backup chain: leave out `history`")
     if params["timeout"] < 1:
         raise InvalidInput(f"timeout is {params['timeout']}: write the seconds in which the services must start, such as 600")

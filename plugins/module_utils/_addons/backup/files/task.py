@@ -57,7 +57,7 @@ class Result:
 
 
 def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    option = plain(params["site"], "site")
+    option = plain(params["environment"], "environment")
     kubeconfig = Path(option["state"]["kubeconfig"])
     if check_mode and not kubeconfig.exists():
         return Result()

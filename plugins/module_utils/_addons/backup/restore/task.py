@@ -61,13 +61,13 @@ class Handled:
 def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     if params["release"] is not None:
         refuse_unknown(params.get("migrate_again") or (), params["release"])
-        return _before_migrations(params | {"site": {**params["site"], "history": ""}}, check_mode, progress)
-    if params["site"].get("history"):
+        return _before_migrations(params | {"environment": {**params["environment"], "history": ""}}, check_mode, progress)
+    if params["environment"].get("history"):
         raise InvalidInput(
             "a new restore point belongs to the current backup chain: leave out `history`; "
             "`backup.yml -e list=true -e history=NAME` shows the restore points of another one"
         )
-    context = context_of(params["site"], progress)
+    context = context_of(params["environment"], progress)
     name = save.point_name(params["point"], context.clock.now())
     targets = [target for target in chosen(declared(context.results), params["service"], params["resource"]) if not target.dispensable]
     # With two points of one name, a restore could take the one that came after the damage.
@@ -86,7 +86,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
-    context = context_of(params["site"], progress, with_store=False)
+    context = context_of(params["environment"], progress, with_store=False)
     revisions, known = _earlier(context, params)
     wanted = save.migrating(revisions, params["release"], declared(context.results), known)
     if check_mode or not wanted:
@@ -94,7 +94,7 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
     targets, serving = list({target.name: target for same in wanted.values() for target in same}.values()), history.current(revisions)
     prefix = f"migration-after-{serving.number if serving else 0}-"
     try:
-        context = context_of(params["site"], progress)
+        context = context_of(params["environment"], progress)
         points = save.save(context, targets, f"{prefix}{context.clock.now():%Y%m%d-%H%M%S}", quick=True, early=True)
         # An earlier attempt may have left half of its changes.
         tried = kept_of(targets, context) if revisions[-1] is not serving else {}
@@ -115,7 +115,7 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
 
 def _earlier(context: BackupContext, params: Mapping[str, Any]) -> tuple[list[history.Revision], Known | None]:
     """Return the earlier releases and their migrations. With GitOps, the files stand for the release that serves."""
-    manifests = gitops_repository.services_in(Path(params["tree"])) if params.get("tree") else []
+    manifests = gitops_repository.services_in(Path(params["gitops"])) if params.get("gitops") else []
     if manifests:
         return [history.Revision(0, history.DEPLOYED, "", tuple(manifests))], None
     revisions = _revisions(context) if context.kubeconfig.is_file() else []
@@ -131,7 +131,7 @@ def _note_point(context: BackupContext, params: Mapping[str, Any], service: str,
 
 
 def backup_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Listed:
-    context = context_of(params["site"], progress)
+    context = context_of(params["environment"], progress)
     targets = chosen(declared(context.results), params["service"], params["resource"])
     kept = kept_of(targets, context, exact=True)
     swaps = [swap for swap in Swaps.of(context).journal.read() if not params["service"] or swap.touches(targets)]
@@ -145,16 +145,16 @@ def _listed(name: str, kept: Kept) -> dict[str, Any]:
 
 
 def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress) -> Prepared:
-    request = side_by_side.Request(params["service"], params["to"].strip(), params["resource"], params["site"].get("history") or "")
+    request = side_by_side.Request(params["service"], params["to"].strip(), params["resource"], params["environment"].get("history") or "")
     if not request.service:
         raise InvalidInput("service is empty: name the service whose data is to return. Leave the variable out only to rebuild the whole environment")
     if not request.to:
         raise InvalidInput(f"to is missing: add -e to=..., and {point_in_time.FORMS}. To see the restore points, run `backup.yml -e list=true`")
-    swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
+    swaps = Swaps.of(context_of(params["environment"], progress, with_store=False))
     if begun := swaps.interrupted(side_by_side.PLAYBOOK, asdict(request)):
         return _resumed(swaps, begun, check_mode)
     wanted = point_in_time.read(request.to, swaps.context.clock.now())
-    swaps = swaps if request.returns else Swaps.of(context_of(params["site"], progress))
+    swaps = swaps if request.returns else Swaps.of(context_of(params["environment"], progress))
     planned = side_by_side.plan(swaps, request, wanted)
     back = _version(swaps.context, request, planned, params)
     planned = replace(planned, action=planned.action + back.action)
@@ -188,9 +188,9 @@ def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
 
 
 def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) -> Handled:
-    if params["step"] == "list" and not Store.of(params["site"]["state"]):
+    if params["step"] == "list" and not Store.of(params["environment"]["state"]):
         return Handled(False)
-    swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
+    swaps = Swaps.of(context_of(params["environment"], progress, with_store=False))
     if params["step"] == "list":
         return Handled(False, _shown(tell.kept_copies(swaps.journal.read(), _commands(swaps.context)), progress))
     if params["step"] == "record":

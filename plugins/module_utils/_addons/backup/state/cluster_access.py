@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.back
 
 @dataclass(frozen=True)
 class ClusterAccess:
-    """``option``: the option ``site``."""
+    """``option``: the option ``environment``."""
 
     option: Mapping[str, Any]
     backend: StateBackend

@@ -38,10 +38,10 @@ class Request:
     point: str = ""
 
     @classmethod
-    def of(cls, site: Mapping[str, Any], point: str = "") -> Request:
-        signers, keys = site["signers"].items(), ("key_file", "password_file")
+    def of(cls, environment: Mapping[str, Any], point: str = "") -> Request:
+        signers, keys = environment["signers"].items(), ("key_file", "password_file")
         files = {f"{name}.{key}": str(Path(each[key]).expanduser()) for name, each in signers for key in keys if each.get(key)}
-        registry = site["registry"]
+        registry = environment["registry"]
         # A stale result may name files that are gone.
         given = {key: registry[key] for key in ("ca_file", "auth_file") if Path(registry.get(key) or "").is_file()}
         given["aws_profile"] = registry.get("aws_profile") or ""

@@ -40,13 +40,13 @@ def backup_start(params: dict[str, Any], check_mode: bool, progress: Progress) -
 
 
 def backup_region(params: dict[str, Any], check_mode: bool, progress: Progress) -> region.Result:
-    place, given = _place(params, progress), Given.of(params["site"]["backups"])
+    place, given = _place(params, progress), Given.of(params["environment"]["backups"])
     if check_mode and params["step"] in ("leave", "move"):
         return region.Result(True)
     return {
         "check": lambda: region.check(given, progress, params.get("provisions", False)),
         "choose": lambda: region.choose(given, params["zones"], params["registry_provider"]),
-        "plan": lambda: region.plan(place, params["to"].strip(), params["site"].get("history") or ""),
+        "plan": lambda: region.plan(place, params["to"].strip(), params["environment"].get("history") or ""),
         "leave": lambda: region.leave(place),
         "move": lambda: region.move(place.given, params["zones"], progress),
     }[params["step"]]()
@@ -55,7 +55,7 @@ def backup_region(params: dict[str, Any], check_mode: bool, progress: Progress) 
 def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress) -> rebuild.Result:
     place, step = _place(params, progress), params["step"]
     if step == "plan":
-        planned = rebuild.plan(place, params["to"].strip(), params["site"].get("history") or "")
+        planned = rebuild.plan(place, params["to"].strip(), params["environment"].get("history") or "")
         if check_mode and planned.change:
             progress(CheckModeMessage(f"Would {planned.change}"))
         return planned
@@ -76,8 +76,8 @@ def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress)
 
 
 def _place(params: Mapping[str, Any], progress: Progress) -> ClusterAccess:
-    return ClusterAccess(params["site"], StateBackend.of(params["home"]), progress)
+    return ClusterAccess(params["environment"], StateBackend.of(params["state_backend"]), progress)
 
 
 def _saving(params: Mapping[str, Any]) -> save.Request:
-    return save.Request.of(params["site"], params.get("point", ""))
+    return save.Request.of(params["environment"], params.get("point", ""))

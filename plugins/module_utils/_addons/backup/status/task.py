@@ -43,7 +43,7 @@ class Result:
 
 
 def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    option = params["site"]
+    option = params["environment"]
     if not option["backups"]:
         progress(f"This environment has no backups; {NAME} in its inventory turns them on")
         return Result([], [])

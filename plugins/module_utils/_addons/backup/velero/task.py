@@ -38,12 +38,12 @@ class Result:
 
 
 def backup_velero(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    given, home = Given.of(plain(params["backups"], "backups")) if params["backups"] else None, params["home"]
+    given, state_backend = Given.of(plain(params["backups"], "backups")) if params["backups"] else None, params["state_backend"]
     wanted = given if given and given.settings.velero else None
-    if check_mode and not (home.get("kubeconfig") and Path(home["kubeconfig"]).exists()):
+    if check_mode and not (state_backend.get("kubeconfig") and Path(state_backend["kubeconfig"]).exists()):
         return Result(changed=bool(wanted))
-    client = Client.open(home["kubeconfig"])
-    request = Request(f"velero-{home['environment']}", home["namespace"], (), wait=False, check=check_mode)
+    client = Client.open(state_backend["kubeconfig"])
+    request = Request(f"velero-{state_backend['environment']}", state_backend["namespace"], (), wait=False, check=check_mode)
     if wanted is None:
         removed = apply(client, request, progress)
         return Result({}, removed.changed, removed.diff)

@@ -65,11 +65,11 @@ class Environment:
             raise InvalidInput(failed.msg)
 
     def _store(self) -> tuple[Store, str]:
-        home = self.session.note.home
-        place = {name: home[name] for name in ("namespace", "environment")}
+        state_backend = self.session.note.state_backend
+        place = {name: state_backend[name] for name in ("namespace", "environment")}
         store = Store.of({**place, "kubeconfig": self.session.kubeconfig})
         assert store
-        return store, home["services_namespace"]
+        return store, state_backend["services_namespace"]
 
     def waiting(self) -> list[plan.Saved]:
         with suppress(SlipwayError):  # the promotion names the access that it lacks

@@ -385,7 +385,7 @@ class Shipment:
             return ()
         session = self.runner.sessions[waiting.hop.source.name]
         digests = {change.digest for change in waiting.saved.plan.changes}
-        lines = findings.places(session.project / session.note.home["state_dir"], digests)
+        lines = findings.places(session.project / session.note.state_backend["state_dir"], digests)
         return ["", *lines, ""] if lines else ()
 
     def _started(self, environment: str) -> Started:

@@ -46,7 +46,7 @@ def _shipment(place: EnvironmentSession, version: str, options: Options, display
     route = Route(version, checked_out, names, hops, ends=not environments.is_followed(place))
     read_services = [service for service in services if service in shipped or not service.built]
     words = plan.Shipment(route.last.name, version, options.service)
-    report = keep.path_of_shipment(place.project / place.note.home["state_dir"], display.clock.now())
+    report = keep.path_of_shipment(place.project / place.note.state_backend["state_dir"], display.clock.now())
     is_verbose = bool(options.verbose) or os.environ.get("SLIPWAY_OUTPUT", "short") != "short"
     return Shipment(
         route,

@@ -66,9 +66,9 @@ def test_a_lost_store_is_unknown_and_hides_no_failed_drill(tmp_path: Path) -> No
         prod.module("backup_record", store=prod.store, outcome=outcome)
         backups = {"settings": {"store": {"path": "gone"}}, "environment": prod.name, "project_dir": str(tmp_path)}
         site = {"backups": backups, "state": {**prod.store, "namespace": "kube-system"}, "aws": {}, "results": {}}
-        store, drill = prod.module("backup_status", site=site)["findings"]
+        store, drill = prod.module("backup_status", environment=site)["findings"]
         assert (store["verdict"], drill["verdict"], drill["reason"].endswith("ago: rows differ")) == ("unknown", "bad", True)
-        assert prod.module("backup_status", site={**site, "backups": {}})["checks"] == []
+        assert prod.module("backup_status", environment={**site, "backups": {}})["checks"] == []
 
 
 def test_a_kind_that_hangs_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:

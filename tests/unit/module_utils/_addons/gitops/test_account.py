@@ -81,7 +81,7 @@ def releases(tmp_path_factory):
 def write(root, controller, release, said=None, **tree):
     root.mkdir(exist_ok=True)
     tree |= {"path": str(root), "controller": controller, "state_dir": None, "rollouts": "flagger"}
-    params = {"tree": tree | {"repository": "https://git.example.com/config"}, "environment": "stage"}
+    params = {"gitops": tree | {"repository": "https://git.example.com/config"}, "environment": "stage"}
     params |= {"namespace": SHOP, "delivered": [], "others": DELIVERY} | release
     return manifest_tree(params, False, ([] if said is None else said).append, Started(root, CHECKOUT, ()))
 
@@ -201,7 +201,7 @@ def test_flagger_takes_the_administrators_folder_for_no_service(tmp_path, releas
 @pytest.mark.parametrize("controller", ["flux", "argocd"])
 def test_a_release_reads_only_the_folders_of_services(tmp_path, releases, controller):
     write(tmp_path, controller, releases[1])
-    scope = {"state_dir": str(tmp_path), "namespace": SHOP, "pulls": True, "tree": str(tmp_path)}
+    scope = {"state_dir": str(tmp_path), "namespace": SHOP, "pulls": True, "gitops": str(tmp_path)}
     state = ReleaseState.read(None, scope | {"rejections": {"environment": "stage"}})
     assert keys(state.present) == keys(pulling.build(pulling.commit(tmp_path), "stage/shop"))
 

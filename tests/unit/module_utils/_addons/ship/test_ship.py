@@ -486,7 +486,7 @@ def test_a_denial_or_a_failed_check_is_left_to_a_person(world, capsys, verdict, 
 def denied_for_findings(world, capsys, report):
     """Return the words of each line that ship prints, if this is the report of the last scan in stage."""
     world.verdict = ("attestations", "findings", "deny")
-    world.sessions["stage"].note = SimpleNamespace(home={"state_dir": "state"})
+    world.sessions["stage"].note = SimpleNamespace(state_backend={"state_dir": "state"})
     (world.folder / "state/reports").mkdir(parents=True)
     if report is not None:
         (world.folder / "state/reports/scan.json").write_text(report)

@@ -88,7 +88,7 @@ def test_a_mistake_in_the_setting_is_named(value: dict[str, Any], said: str) -> 
     ],
 )
 def test_each_run_wakes_the_environment_or_says_that_it_sleeps(playbook: str, given: dict, wanted: str) -> None:
-    asleep = {"__slipway_returned": {"asleep": "since noon"}, "__slipway_lease": {"asleep": "since noon"}}
+    asleep = {"__slipway_returned": {"asleep": "since noon"}, "__lease": {"asleep": "since noon"}}
     run = PlaybookRun(playbook, **given, **asleep)
     stops = bool(run.option("results_info", "wake"))
     wakes = not stops and run.reaches("Wake the environment with the Lease")

@@ -227,7 +227,7 @@ def test_a_release_waits_until_the_new_list_counts(team):
 @pytest.mark.slow
 def test_a_cluster_that_pulls_keeps_the_last_versions(team):
     for number in range(1, history.KEEP + 3):
-        offer(team, number, pulls=True, tree=str(team.folder))
+        offer(team, number, pulls=True, gitops=str(team.folder))
     assert admitted(team) == list(range(3, history.KEEP + 3))
 
 

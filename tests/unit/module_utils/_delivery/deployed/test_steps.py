@@ -163,7 +163,7 @@ def test_render_writes_the_revision_that_runs_unless_it_is_rejected(team):
     assert team.module("deployed_info", {"purpose": "render"})["definitions"] == first != []
     team.reject("shop", 1)
     with pytest.raises(Refused, match="a rejected image gains no users"):
-        team.module("deployed_admit", {"purpose": "render", "tree": str(team.folder / "tree")}, definitions=first)
+        team.module("deployed_admit", {"purpose": "render", "gitops": str(team.folder / "tree")}, definitions=first)
 
 
 @pytest.mark.slow
@@ -301,7 +301,7 @@ def test_a_waived_checkout_stays_when_the_waiver_ends(new):
 def test_a_run_does_not_undo_a_revert(new, tmp_path):
     (tmp_path / "git").mkdir()
     config = Repository(tmp_path / "git")
-    tree = {"tree": str(config.clone), "pulls": True}
+    tree = {"gitops": str(config.clone), "pulls": True}
     (config.clone / "prod/shop").mkdir(parents=True)
     for number in (1, 2):
         new.edit(number)

@@ -77,7 +77,7 @@ def answer(folder, monkeypatch, changes, **of_run):
         environment="local",
         inventory=True,
         **{name: derived[name] for name in ("settings", "tags", "problems", "prerequisites")},
-        has_home=local.option("preflight", "has_home"),
+        has_state_backend=local.option("preflight", "has_state_backend"),
         directory=str(folder / "state"),
         **files["options"],
     )
@@ -154,7 +154,7 @@ def test_results_that_a_mistake_hides_are_no_problem_of_their_own(tmp_path, monk
 
 
 def test_unreadable_results_stop_a_run_that_has_no_other_problem():
-    result = run("preflight", environment="local", absent=["kind_result"], has_home=False)
+    result = run("preflight", environment="local", absent=["kind_result"], has_state_backend=False)
     assert result["findings"] == ["no results can be read until the inventory is right"]
 
 

@@ -23,10 +23,10 @@ class Machine:
         self.home = StateBackend.of(self.option)
 
     def read(self):
-        return results_info({"directory": self.state / "results", "home": self.option}, False, print)
+        return results_info({"directory": self.state / "results", "state_backend": self.option}, False, print)
 
     def save(self, **values):
-        return results({"directory": self.state / "results", "home": self.option, "values": values, "state": "present"}, False, print)
+        return results({"directory": self.state / "results", "state_backend": self.option, "values": values, "state": "present"}, False, print)
 
     def issue(self, **files):
         shutil.rmtree(self.state / "tls", ignore_errors=True)
@@ -126,7 +126,7 @@ def test_a_cluster_that_refuses_is_unknown_and_not_empty(api, machines):
 
 def test_a_kubeconfig_has_the_namespace_and_replaces_no_other_file(api, machines, tmp_path):
     def write(path, check=False):
-        return task.kubeconfig({"home": machines[0].option, "path": path}, check, print).changed
+        return task.kubeconfig({"state_backend": machines[0].option, "path": path}, check, print).changed
 
     path = tmp_path / "kube/prod"
     assert (write(path, check=True), path.exists(), write(path), write(path)) == (True, False, True, False)
@@ -139,7 +139,7 @@ def test_a_kubeconfig_has_the_namespace_and_replaces_no_other_file(api, machines
 
 def test_a_run_that_needs_the_results_does_not_take_a_refusal_for_none(tmp_path, api):
     one = Machine(tmp_path / "one", api)
-    params = {"directory": one.state / "results", "home": one.option | {"provider": "eks"}, "wake": ""}
+    params = {"directory": one.state / "results", "state_backend": one.option | {"provider": "eks"}, "wake": ""}
     assert results_info(params | {"required": True}, False, print).results == {}
     api.forbidden |= {("secrets", "kube-system"), ("configmaps", "slipway-published-shop")}
     assert "you lack the right" in results_info(params, False, print).unknown
@@ -152,7 +152,7 @@ def test_a_command_of_an_admin_says_that_it_takes_no_login(tmp_path, api, monkey
     monkeypatch.setenv("SLIPWAY_KUBECONFIG", str(one.option["kubeconfig"]))
     home = one.option | {"provider": "kind", "kubeconfig": tmp_path / "absent"}
     monkeypatch.setattr(f"{StateBackend.__module__}.standing.find", lambda *_: None)
-    params = {"directory": one.state / "results", "home": home, "wake": "", "admin_only": True}
+    params = {"directory": one.state / "results", "state_backend": home, "wake": "", "admin_only": True}
     assert "needs the role admin" in results_info(params, False, print).warnings[0]
     api.forbidden |= {("secrets", "kube-system")}
     with pytest.raises(SlipwayError, match="needs the role admin"):

@@ -15,7 +15,7 @@ def prod(tmp_path):
         api.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
         (tmp_path / "policy.yml").touch()
         home = {"environment": "prod", "provider": "existing", "kubeconfig": api.kubeconfig(tmp_path), "state_dir": tmp_path, "namespace": "kube-system"}
-        yield api, StateBackend.of(home), {"home": home, "policy": tmp_path / "policy.yml", "change": "load a dump", "answer": "prod", "by": "ada"}
+        yield api, StateBackend.of(home), {"state_backend": home, "policy": tmp_path / "policy.yml", "change": "load a dump", "answer": "prod", "by": "ada"}
 
 
 def test_nothing_is_recorded_without_a_policy_in_check_mode_or_after_another_answer(prod, tmp_path):

@@ -130,5 +130,5 @@ def test_ansible_is_asked_again_unless_files_alone_gave_the_answer(tmp_path, mon
     for wanted in ("blue", "green"):
         monkeypatch.setenv("WANTED", wanted)
         session = EnvironmentSession(tmp_path, str(ansible), PROD, None, asked.append)
-        homes.append(session.note.home)
+        homes.append(session.note.state_backend)
     assert (len(asked), "green" in str(homes[1])) == ((1, False) if way == "plain" else (2, True))

@@ -49,15 +49,15 @@ def look(backups: bool = False, failing: str = "", **given: Any) -> tuple[Result
         },
         **{"results": {"release_result": {"services": {"shop": {}}}}, "aws": {"region": "r", "profile": "p"}, "commands": {"cli_prefix": "./slipway prod"}},
     }
-    params = dict.fromkeys(("directory", "ledger", "policy", "ca_file", "auth_file", "source", "destination", "asleep", "tree", "home"), "")
-    params |= {"site": site, "services": [{"name": "shop"}, {"source": "x"}], "environments": [], "server_namespaces": []}
+    params = dict.fromkeys(("directory", "ledger", "policy", "ca_file", "auth_file", "source", "destination", "asleep", "gitops", "state_backend"), "")
+    params |= {"environment": site, "services": [{"name": "shop"}, {"source": "x"}], "environments": [], "server_namespaces": []}
     result = environment_status(params | given, False, lines.append, run, Started(CHECKOUT, CHECKOUT, ["prod"]))
     return result, asked, [line for line in lines if not isinstance(line, Passing)]
 
 
 def test_each_setting_selects_its_modules() -> None:
     for tree, home, asleep, backups in product((False, True), repeat=4):
-        result, asked, _ = look(backups, tree=tree, home={"host": ""} if home else None, asleep=asleep)
+        result, asked, _ = look(backups, gitops=tree, state_backend={"host": ""} if home else None, asleep=asleep)
         wanted = {"gitops_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep}
         wanted["backup_status"] = backups
         assert set(asked) == {name for name in ANSWERS if wanted.get(name, True)}

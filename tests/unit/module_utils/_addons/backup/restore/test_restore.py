@@ -62,7 +62,7 @@ class World:
 
     def call(self, module, check=False, **given):
         defaults = documented.defaults(documented.options(module))
-        return getattr(task, module)(defaults | {"site": self.site} | given, check, self.said.append)
+        return getattr(task, module)(defaults | {"environment": self.site} | given, check, self.said.append)
 
     def bring(self, to="monday", service="shop", **more):
         name = self.call("backup_restore", service=service, to=to, **more).name
@@ -211,7 +211,7 @@ def test_bad_input_and_check_mode_touch_nothing(world, given, said):
 
 def test_no_point_is_added_to_an_earlier_history(world):
     with pytest.raises(InvalidInput, match="leave out `history`"):
-        world.call("backup_save", site=world.site | {"history": "20261201-100000-abcd"})
+        world.call("backup_save", environment=world.site | {"history": "20261201-100000-abcd"})
 
 
 def test_only_a_pending_migration_gets_a_point_and_only_for_data_that_it_reaches():
@@ -236,7 +236,7 @@ def test_with_gitops_a_migration_that_the_files_lack_needs_a_restore_point(world
     (tmp_path / "tree/shop").mkdir(parents=True)
     (tmp_path / "tree/shop/all.yaml").write_text("\n---\n".join(map(json.dumps, written)))
     for job, is_due in (("migrate-1", False), ("migrate-2", True)):
-        params = {"site": world.site, "release": [written[0], manifest("Job", job)], "tree": str(tmp_path / "tree")}
+        params = {"environment": world.site, "release": [written[0], manifest("Job", job)], "gitops": str(tmp_path / "tree")}
         assert task.backup_save(params, True, print).changed == is_due
 
 

@@ -179,7 +179,7 @@ def test_the_later_version_is_gone_before_the_data_returns(tmp_path, monkeypatch
 
         def call(module, **given):
             defaults = documented.defaults(documented.options(module))
-            return getattr(task, module)(defaults | {"site": site} | given, False, said.append)
+            return getattr(task, module)(defaults | {"environment": site} | given, False, said.append)
 
         shop.is_stuck = True
         first = call("backup_restore", service="shop", to=POINT)

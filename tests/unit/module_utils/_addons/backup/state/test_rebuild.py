@@ -78,7 +78,7 @@ class Shop:
         site = {"backups": self.backups, "state": {"environment": "prod", "namespace": "kube-system"}, "aws": {}, "results": RESULTS, "commands": {}}
         site |= {"services_namespace": "shop", "store_namespace": "slipway-secrets"}
         site |= {"registry": {}, "signers": {"promotion_signer": {"key_file": str(self.folder / "state/sign.key")}}}
-        params = documented.defaults(documented.options(module)) | {"site": site, "home": self.home}
+        params = documented.defaults(documented.options(module)) | {"environment": site, "state_backend": self.home}
         params |= {"scope": {"ledger": self.folder / "state/ledger.jsonl", "project_dir": self.folder, "rejections": {"environment": "prod"}}}
         return getattr(task, module)(params | given, check_mode, self.said.append)
 

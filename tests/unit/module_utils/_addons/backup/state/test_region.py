@@ -32,7 +32,10 @@ def params(folder: Path, region: str, **settings: Any) -> dict[str, Any]:
     there = {"region": region, "profile": ""}
     backups = {"settings": SETTINGS | settings, "environment": "prod", "project_dir": folder, "eks": "shop", "aws": there}
     home = {"environment": "prod", "provider": "eks", "kubeconfig": folder / "kubeconfig", "state_dir": folder, "namespace": "kube-system"}
-    given = {"site": {"backups": backups, "rds_name": "shop"}, "home": home | {"cluster": "shop", "aws": there | {"account_id": "444455556666"}}}
+    given = {
+        "environment": {"backups": backups, "rds_name": "shop"},
+        "state_backend": home | {"cluster": "shop", "aws": there | {"account_id": "444455556666"}},
+    }
     return documented.defaults(documented.options("backup_region")) | given | {"zones": [f"{region}a", f"{region}c"]}
 
 

@@ -143,7 +143,7 @@ def converge(site: Site, check_mode: bool = False) -> bool:
     state = {"kubeconfig": site.option()["kubeconfig"], "namespace": "kube-system", "environment": "shop"}
     results = {"postgres_result": {"namespace": "postgres"}}
     given = {"backups": site.option(), "state": state, "aws": {}, "results": results, "services_namespace": "shop"}
-    return backup_jobs({"site": given, "namespace": "backup", "image": ""}, check_mode, quiet).changed
+    return backup_jobs({"environment": given, "namespace": "backup", "image": ""}, check_mode, quiet).changed
 
 
 def test_a_namespace_reaches_only_its_repositories_and_writes_only_in_this_history(site: Site, cloud: Account) -> None:
@@ -201,7 +201,7 @@ def test_a_claim_is_scheduled_with_named_credentials(site, account, namespace):
         site.ensure()
         state = {"kubeconfig": site.option()["kubeconfig"], "namespace": "kube-system", "environment": "shop"}
         given = {"backups": site.option(), "state": state, "aws": {}, "results": {}, "services_namespace": "shop"}
-        runs = [backup_jobs({"site": given, "namespace": "backup", "image": "restic"}, False, quiet) for _ in range(2)]
+        runs = [backup_jobs({"environment": given, "namespace": "backup", "image": "restic"}, False, quiet) for _ in range(2)]
     assert [(run.scheduled, run.warnings) for run in runs] == [([f"{namespace}-files"], [])] * 2
 
 

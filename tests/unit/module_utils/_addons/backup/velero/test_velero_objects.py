@@ -53,7 +53,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
 def run(site: Site, *namespaces: str, check_mode: bool = False, required: bool = True) -> task.Result:
     option = site.option()
     home = {"kubeconfig": option["kubeconfig"], "namespace": "kube-system", "environment": "shop"}
-    return task.backup_velero({"backups": option, "home": home, "namespaces": list(namespaces), "required": required}, check_mode, quiet)
+    return task.backup_velero({"backups": option, "state_backend": home, "namespaces": list(namespaces), "required": required}, check_mode, quiet)
 
 
 def test_the_objects_follow_the_inventory_into_the_namespace_of_a_teams_velero(site: Site) -> None:

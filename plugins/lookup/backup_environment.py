@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: site
+name: backup_environment
 short_description: Return the environment as the modules for backups need it
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
-  - Returns the option C(site) of the step C(backup_save) and its relatives.
+  - Returns the option C(environment) of the step C(backup_save) and its relatives.
     The play needs Slipway's C(vars.yml), and the results of the roles.
   - The variable C(history) names an earlier history of the backup storage to read from.
 """
@@ -16,7 +16,7 @@ description:
 EXAMPLES = r"""
 - name: List the restore points
   slipway.platform.backup_info:
-    site: "{{ lookup('slipway.platform.site') }}"
+    environment: "{{ lookup('slipway.platform.backup_environment') }}"
 """
 
 RETURN = r"""
@@ -37,7 +37,7 @@ _ADVISED = ("restore", "clone", "delete", "promote", "rollback", "site", "backup
 class LookupModule(EnvironmentLookup):
     def run(self, terms: Sequence[str], variables: Mapping[str, Any], **_: Any) -> list[dict[str, Any]]:
         view, environment = self.value(variables, "slipway"), self.environment(variables)
-        site = {
+        option = {
             "backups": view["backups"],
             "history": str(self.value(variables, "history") or ""),
             "state": view["store"],
@@ -52,7 +52,7 @@ class LookupModule(EnvironmentLookup):
             "commands": {name: started().ansible(name) for name in _ADVISED},
         }
         if "__failover" in variables:  # restore.yml would work in the lost region
-            site["commands"]["restore"] = started().ansible("failover")
+            option["commands"]["restore"] = started().ansible("failover")
         else:
-            site["commands"]["cli_prefix"] = started().cli_prefix()
-        return [site]
+            option["commands"]["cli_prefix"] = started().cli_prefix()
+        return [option]

@@ -8,8 +8,8 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
-  home:
-    description: The cluster in which the environment keeps its state, and the folder that caches it. Playbooks pass C(slipway.home).
+  state_backend:
+    description: The cluster in which the environment keeps its state, and the folder that caches it. Playbooks pass C(slipway.state_backend).
     type: dict
     suboptions:
       environment:

@@ -8,8 +8,8 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
-  site:
-    description: The environment, from the lookup P(slipway.platform.site#lookup).
+  environment:
+    description: The environment, from the lookup P(slipway.platform.backup_environment#lookup).
     type: dict
     required: true
 """
