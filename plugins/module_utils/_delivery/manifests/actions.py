@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 Actions = Mapping[str, Sequence[str]]
 """The text between the braces of each action, by template."""
@@ -27,8 +27,9 @@ def function(name: str) -> re.Pattern[str]:
 
 
 LOOKUP = function("lookup")
-_FOUND = 'dict "metadata" dict "data" dict "spec" dict "status" dict "items" (list dict)'
-"""In place of `lookup`, this takes its four arguments as two further entries."""
+_STRING = rb""""(?:\\.|[^"\\\n])*+"|`[^`]*+`"""
+_COMMENT_OR_CODE = re.compile(rb"\{\{-?\s*/\*.*?(?:\*/|\Z)|\{\{((?:" + _STRING + rb"|[^{}])*+)", re.DOTALL)
+_STRING_OR_LOOKUP = re.compile(_STRING + rb"|(?<![\w.$])(lookup)(?![\w.])")
 
 
 def of(contents: Mapping[str, bytes]) -> dict[str, list[str]]:
@@ -36,12 +37,10 @@ def of(contents: Mapping[str, bytes]) -> dict[str, list[str]]:
     return {path: _ACTION.findall(contents[path].decode(errors="replace")) for path in templates}
 
 
-def with_each_lookup_finding(template: bytes) -> Iterator[bytes]:
-    """Yield the template once for each `lookup`, which there finds an object without content."""
-    text = template.decode(errors="surrogateescape")
-    for action in _ACTION.finditer(text):
-        for call in LOOKUP.finditer(text, *action.span(1)):
-            yield f"{text[: call.start()]}{_FOUND}{text[call.end() :]}".encode(errors="surrogateescape")
+def lookups(template: bytes) -> list[int]:
+    """Return the offset of each call of `lookup`. The word in a text or a comment is none."""
+    spans = [each.span(1) for each in _COMMENT_OR_CODE.finditer(template) if each[1]]
+    return [each.start() for span in spans for each in _STRING_OR_LOOKUP.finditer(template, *span) if each[1]]
 
 
 def using(pattern: re.Pattern[str], actions: Actions) -> list[str]:

@@ -21,8 +21,8 @@ MISSING_PAUSE = Danger(
 )
 EMPTY_LOOKUP = Danger(
     "empty_lookup",
-    "objects, per service",
-    "An object depends on `lookup`, which finds nothing. So each release has it as at the first installation.",
+    "objects and templates, per service",
+    "An object may depend on `lookup`, which finds nothing. So each release has it as at the first installation.",
 )
 LACKING_SECRET = "lacking_secret"
 """A container would go without a secret. No waiver lifts this, since score.yaml can say what it needs."""

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import gzip
 import io
 import posixpath
 import re
@@ -64,6 +65,27 @@ def completed(contents: Contents, charts: Sequence[str]) -> Chart:
             _check_versions({**contents, **own}, chart)
         archives |= own
     return Chart({**contents, **archives}, present | _unpacked(archives))
+
+
+def edited(contents: Contents, changes: Contents) -> dict[str, bytes]:
+    """Return the files with other contents. ``changes``: by the paths of ``Chart.unpacked``, so also in archives."""
+    result = {path: changes.get(path, content) for path, content in contents.items()}
+    for path in contents:
+        if path.endswith(".tgz") and any(each.startswith(f"{path}/") for each in changes):
+            members = dict(_members(path, contents[path], OWN_FILES.size))
+            result[path] = _packed(path, edited(members, changes))
+    return result
+
+
+def _packed(path: str, members: Contents) -> bytes:
+    """The archive has no time, so that its rendering can be cached."""
+    content = io.BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as archive:
+        for name, text in members.items():
+            member = tarfile.TarInfo("chart" + name.removeprefix(path))
+            member.size = len(text)
+            archive.addfile(member, io.BytesIO(text))
+    return gzip.compress(content.getvalue(), compresslevel=1, mtime=0)
 
 
 def _members(path: str, content: bytes, room: int) -> Iterator[tuple[str, bytes]]:

@@ -7,11 +7,10 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import actions, dependencies, values_schema
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import actions, dependencies, lookups, values_schema
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.actions import Actions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import UNCHECKED_VALUES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Refused
@@ -42,7 +41,7 @@ class Outputs:
     at_install: str = ""
     findings: Sequence[Finding] = ()
     by_revision: Sequence[str] = ()
-    if_found: Sequence[str] = ()
+    if_found: Sequence[lookups.Outcome] = ()
 
 
 def render(complete: dependencies.Chart, source: Source, release: str, with_tests: bool) -> Outputs:
@@ -68,15 +67,8 @@ def render(complete: dependencies.Chart, source: Source, release: str, with_test
     again = helm.run([*arguments, _WITHOUT_SCHEMA, elsewhere], _ZONES[1], delay)
     again = again.replace(_OTHER_NAMESPACE, NAMESPACE)
     by_revision = actions.deciding_by(".Release.Revision", written)
-    if_found = list(_if_found(complete.files, chart, arguments, written))
+    if_found = list(lookups.outcomes(complete, chart, [*arguments, _WITHOUT_SCHEMA], _ZONES[0], first))
     return Outputs(first, again, at_install, [*findings, *of_schema], by_revision, if_found)
-
-
-def _if_found(contents: Mapping[str, bytes], chart: str, arguments: Sequence[str], written: Actions) -> Iterator[str]:
-    for path in actions.using(actions.LOOKUP, _own(written, chart)):
-        for template in actions.with_each_lookup_finding(contents[path]):
-            with suppress(Refused):  # the template reads a value of the object, which nobody can know
-                yield Program("helm", {**contents, path: template}, chart).run([*arguments, _WITHOUT_SCHEMA], _ZONES[0])
 
 
 def render_stored(contents: Mapping[str, bytes], source: Source, release: str, namespace: str, with_tests: bool) -> str:

@@ -46,12 +46,16 @@ def reason(said: str) -> str:
 
 @dataclass(frozen=True)
 class Program:
-    """``contents``: the files that it sees. ``file``: the one to name in an error."""
+    """``contents``: the files that it sees. ``file``: the one to name in an error.
+
+    ``case``: gives a command a further place in the cache, for another version of the files.
+    """
 
     name: str
     contents: Mapping[str, bytes]
     file: str
     sleep: Callable[[float], None] = time.sleep
+    case: str = ""
 
     def run(self, arguments: Sequence[str], zone: str = "UTC", delay: float = 0.0) -> str:
         """Return the output, or raise ``Refused``. ``delay``: the seconds to wait, unless the result is known.
@@ -59,7 +63,7 @@ class Program:
         Several steps of a run need the same objects, so the last result of each command is cached.
         """
         argv = [find(self.name), *arguments]
-        slot = build_cache.cache_dir() / "rendered" / build_cache.key_of({"command": repr([argv, zone])})
+        slot = build_cache.cache_dir() / "rendered" / build_cache.key_of({"command": repr([argv, zone, self.case])})
         key = build_cache.key_of({path: hashlib.sha256(each).hexdigest() for path, each in self.contents.items()})
         if (result := _cached(slot, key)) is None:
             self.sleep(delay)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, RENDERED, RENDERED_OBJECTS, NotText, decode
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, files, helm, kustomization, objects, restarts
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, files, helm, kustomization, lookups, objects, restarts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Found, Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.programs import Program
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
@@ -107,19 +107,31 @@ def _of_chart(outputs: helm.Outputs, chart: str, namespace: str) -> Rendering:
     steady, steady_again = restarts.removed(first, again)
     usual = list(map(restarts.essence, steady))
     at_install = tuple(each for each in installed if restarts.essence(each) not in usual)
-    rendered = Rendering(steady, steady_again, tuple(outputs.findings), at_install, by_revision=outputs.by_revision)
-    by_lookup = [each for text in outputs.if_found for each in _by_lookup(steady, text, chart, namespace)]
+    findings, by_lookup = list(outputs.findings), []
+    # An object with a random name, such as a Helm test, would seem to come and go.
+    titles = {each.title for each in steady_again}
+    random = {(each.file, each.kind) for each in steady if each.title not in titles}
+    for outcome in outputs.if_found:
+        try:
+            differing = _differing(steady, _if_found(outcome, chart, namespace))
+        except Refused as error:
+            findings.append(lookups.undecided(outcome.file, error.findings[0].message))
+        else:
+            by_lookup += [each for each in differing if (each.file, each.kind) not in random]
+    rendered = Rendering(steady, steady_again, tuple(findings), at_install, by_revision=outputs.by_revision)
     return replace(rendered, by_lookup=by_lookup)
 
 
-def _by_lookup(usual: Sequence[Found], output: str, chart: str, namespace: str) -> list[Found]:
-    try:
-        others = _of_templates(output.replace(NAMESPACE, namespace), chart, is_strict=False)
-    except Refused:  # a value of the object is missing in the text
-        return []
+def _if_found(outcome: lookups.Outcome, chart: str, namespace: str) -> list[Found]:
+    if outcome.failure:
+        raise Refused(Finding(outcome.file, "", outcome.failure, ""))
+    return _of_templates(outcome.output.replace(NAMESPACE, namespace), chart, is_strict=False)
+
+
+def _differing(usual: Sequence[Found], others: Sequence[Found]) -> list[Found]:
     of_usual, of_others = (list(map(restarts.essence, each)) for each in (usual, others))
-    gone = [each for each in usual if restarts.essence(each) not in of_others]
-    return [*gone, *(each for each in others if restarts.essence(each) not in of_usual)]
+    gone = [each for each, essence in zip(usual, of_usual, strict=True) if essence not in of_others]
+    return [*gone, *(each for each, essence in zip(others, of_others, strict=True) if essence not in of_usual)]
 
 
 def _of_templates(output: str, chart: str, is_strict: bool) -> list[Found]:

@@ -148,6 +148,14 @@ def test_the_locked_version_is_fetched_once_also_where_git_ignores_another(tmp_p
     assert note(item) == "db 1.2.0"
 
 
+def test_a_lookup_in_a_fetched_subchart_stops_a_release(tmp_path, charts_at):
+    seed = {"templates/seed.yaml": migration_if('lookup "v1" "Secret" "" "a"')}
+    (tmp_path / "served/db-1.2.0.tgz").write_bytes(packed(**seed))
+    item = with_locked_database(tmp_path / "shop", charts_at, "1.x", "1.2.0")
+    with pytest.raises(InvalidInput, match=r"empty_lookup: \[Job/seed\]"):
+        dangers.settle(check(item).warnings, restoring=False)
+
+
 @pytest.mark.parametrize(
     ("wanted", "locked", "expected"),
     [
