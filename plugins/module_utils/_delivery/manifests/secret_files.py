@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys, secret_requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
@@ -22,14 +22,16 @@ _VOLUME = "files-of-score"
 
 
 @dataclass(frozen=True, eq=False)
-class _Request:
+class _Request(secret_requests.Request):
     """A file below a mount. ``has_key``: the Secret puts a key there; None if its keys are unknown."""
 
-    workload: Found
-    container: Mapping[str, Any]
     secret: str
     key: str
     has_key: bool | None
+
+    @property
+    def doubt(self) -> int:
+        return (True, None, False).index(self.has_key)
 
     @property
     def second_path(self) -> str:
@@ -78,17 +80,8 @@ def _of_file(
     for workload in workloads:
         for container in pods.containers(pods.of_any(workload)):
             found = _of_container(target, workload, container, secrets, setting)
-            requests += sorted(found, key=_doubt)[:1]
-
-    def rank(request: _Request) -> tuple[int, bool, bool]:
-        is_own = pods.is_own(request.container, setting)
-        return _doubt(request), not is_own, request.workload.kind not in pods.LASTING
-
-    return sorted([each for each in requests if each.has_key is not False] or requests, key=rank)
-
-
-def _doubt(request: _Request) -> int:
-    return (True, None, False).index(request.has_key)
+            requests += secret_requests.ranked(found, setting)[:1]
+    return secret_requests.ranked([each for each in requests if each.has_key is not False] or requests, setting)
 
 
 def _of_container(
@@ -104,7 +97,8 @@ def _of_container(
         if not PurePosixPath(target).is_relative_to(folder):
             continue
         path = PurePosixPath(str(mount.get("subPath") or ""), PurePosixPath(target).relative_to(folder))
-        for source in _omitted_sources(volumes.get(str(mount.get("name")), {}), setting):
+        sources = pods.sources(volumes.get(str(mount.get("name")), {}))
+        for source in (each for each in sources if _is_omitted(each, setting)):
             name, chosen = _name_of(source), items(source, "secret", "items")
             keys = [str(each.get("key")) for each in chosen if PurePosixPath(str(each.get("path"))) == path]
             if keys:
@@ -121,9 +115,9 @@ def _name_of(source: Mapping[str, Any]) -> str:
     return str(secret.get("secretName", secret.get("name", "")))
 
 
-def _omitted_sources(volume: Mapping[str, Any], setting: Setting) -> list[Mapping[str, Any]]:
-    named = [(_name_of(each), each) for each in pods.sources(volume)]
-    return [each for name, each in named if name and (name == pods.OF_SCORE or setting.omits("Secret", name))]
+def _is_omitted(source: Mapping[str, Any], setting: Setting) -> bool:
+    name = _name_of(source)
+    return bool(name) and (name == pods.OF_SCORE or setting.omits("Secret", name))
 
 
 def _refusal(request: _Request, target: str) -> Finding:
@@ -139,7 +133,8 @@ def _refusal(request: _Request, target: str) -> Finding:
 
 
 def _rewrite(pod: Any, mounts: Mapping[int, Sequence[Mapping[str, str]]], setting: Setting) -> None:
-    emptied = _drop_sources(pod, setting)
+    dropped = secret_requests.drop_sources(pod, "volumes", lambda source: _is_omitted(source, setting))
+    emptied = {str(volume.get("name")) for volume in dropped}
     containers: list[Any] = pods.containers(pod)
     for container in containers:
         for mount in items(container, "volumeMounts"):
@@ -149,16 +144,3 @@ def _rewrite(pod: Any, mounts: Mapping[int, Sequence[Mapping[str, str]]], settin
             container["volumeMounts"].append({"name": _VOLUME, **added})
     if any(id(each) in mounts for each in containers):
         pod["volumes"].append({"name": _VOLUME, "secret": {"secretName": pods.RESERVED}})
-
-
-def _drop_sources(pod: Any, setting: Setting) -> set[str]:
-    """Remove the omitted Secrets from the volumes. Return the names of the volumes that had nothing else."""
-    emptied = set()
-    for volume in items(pod, "volumes"):
-        omitted, projected = _omitted_sources(volume, setting), items(volume, "projected", "sources")
-        if omitted and all(each in omitted for each in projected):
-            pod["volumes"].remove(volume)
-            emptied.add(str(volume.get("name")))
-        elif omitted:
-            volume["projected"]["sources"] = [each for each in projected if each not in omitted]
-    return emptied

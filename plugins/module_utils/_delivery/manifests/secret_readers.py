@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_files, secret_keys
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_files, secret_keys, secret_requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
@@ -21,19 +21,21 @@ _EXPANDED = re.compile(r"(?<!\$)\$\(([^)]+)\)")
 
 
 @dataclass(frozen=True, eq=False)
-class Request:
+class Request(secret_requests.Request):
     """A variable that a container takes from a Secret. ``entry``: that Secret and its key.
 
     ``is_implied``: it comes with a whole Secret. ``is_inferred``: only another container's reference shows the key.
     """
 
-    workload: Found
-    container: Any
     name: str
     entry: tuple[str, str]
     is_optional: bool = False
     is_implied: bool = False
     is_inferred: bool = False
+
+    @property
+    def doubt(self) -> int:
+        return int(self.is_inferred)
 
     @property
     def full_name(self) -> str:
@@ -90,11 +92,16 @@ def reserve(
     readers = find(workloads, objects, setting, variables)
     findings = list(_undelivered(readers, setting, variables))
     findings += secret_files.reserve(workloads, readers.secrets, setting, files)
+    omitted = [name for name in readers.secrets if setting.omits("Secret", name)]
+
+    def is_omitted(source: Mapping[str, Any]) -> bool:
+        return str(below(source, "secretRef").get("name")) in omitted
+
     for workload in workloads:
         for container in pods.containers(pods.of_any(workload)):
             own = {each.name: name for each, name in readers.sources.items() if each.container is container}
             _rewrite(container, {name: source for name, source in own.items() if source in variables})
-            _drop_sources(container, [name for name in readers.secrets if setting.omits("Secret", name)])
+            secret_requests.drop_sources(container, "envFrom", is_omitted)
     return findings
 
 
@@ -116,12 +123,7 @@ def _of_workloads(
         others = (written | _of_config_maps(container, objects)) - {each.name for each in found}
         requests += [*found, *_expanded(workload, container, {*others, *written, *implied}, secrets, setting)]
         plain |= others if pods.is_own(container, setting) else set()
-
-    def rank(request: Request) -> tuple[bool, ...]:
-        is_own = pods.is_own(request.container, setting)
-        return request.is_inferred, not is_own, request.workload.kind not in pods.LASTING
-
-    return sorted(requests, key=rank), plain
+    return secret_requests.ranked(requests, setting), plain
 
 
 def _named(workload: Found, container: Mapping[str, Any]) -> Iterator[Request]:
@@ -206,9 +208,3 @@ def _rewrite(container: Any, sources: Mapping[str, str]) -> None:
     reserved = [secret_keys.variable(name, pods.RESERVED, source) for name, source in sources.items()]
     if "env" in container or reserved:
         container["env"] = [*kept, *reserved]
-
-
-def _drop_sources(container: Any, secrets: Collection[str]) -> None:
-    for source in items(container, "envFrom"):
-        if str(below(source, "secretRef").get("name")) in secrets:
-            container["envFrom"].remove(source)
