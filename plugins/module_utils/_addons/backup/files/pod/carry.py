@@ -9,9 +9,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import catch_up, listing, mysql, redis, sqlite
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod import catch_up, listing, mysql, sqlite
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.points import DATA
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.steps import Task
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.files.pod.steps import Task, end_pass, fill_source
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
@@ -23,23 +23,16 @@ _RECORD = ".slipway-record"
 
 
 def send(task: Task) -> None:
-    folder = task.volume if task.method == "files" else task.scratch(DATA)
-    if task.method == "mysql":
-        mysql.dump(task.server, folder / mysql.FILE)
-    elif task.method == "redis":
-        redis.copy(task.volume, folder)
+    folder, _, _ = fill_source(task)
     clock, before, record = Clock(), task.scratch("before") / listing.FILE, task.scratch(_RECORD)
     since = listing.mapped_since(clock.now())
     listing.write(before, listing.hashed(folder))
     # The folder itself is left out: on a new volume, it belongs to root.
     _archive(folder, [each.name for each in folder.iterdir() if each.name != listing.LOST])
-    after = before.with_name("after")
-    listing.write(after, listing.settled(folder, listing.read(before), since))
     databases = sqlite.Copies(folder, record / sqlite.FOLDER)
-    databases.take(listing.read(after))
+    end_pass(databases, before, record / listing.FILE, since)
     if databases.missed:
         raise CommandFailed(f"SQLite gave no sound copy of {min(databases.missed)!r}: try again, or stop its program")
-    listing.write(record / listing.FILE, databases.listed(listing.read(after)))
     if obstacle := catch_up.if_needed(record, databases, task.accepts, since, clock):
         raise CommandFailed(f"files kept changing; {obstacle}: try again, or stop their program")
     _archive(record.parent, [_RECORD])

@@ -88,7 +88,7 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
 
 def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, progress: Progress) -> Saved:
     at, live = clock.now(), task.method == "files"
-    source, tables, used = _source(task)
+    source, tables, used = fill_source(task)
     before, after = task.scratch("before") / listing.FILE, task.scratch(RECORD) / listing.FILE
     known = _known(task, last) if live and trusted else None
     data, since = last.data if last and known else "", listing.mapped_since(at)
@@ -102,11 +102,9 @@ def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, prog
         if not entries:
             _refuse_emptied(task, last)
         data = repository.save(source, [DATA], data, databases.files)
-        listing.write(known := after, listing.settled(source, listing.read(before), since) if live else listing.read(before))
         # A row may name a file, so a pass follows each copy of a database.
-        busy = live and databases.take(listing.read(after))
-        listing.write(before, databases.listed(listing.read(after)))
-        before.replace(after)
+        busy = end_pass(databases, before, after, since, live)
+        known = after
         if not busy and not any(_moving(after)):
             break
     obstacle = catch_up.if_needed(task.scratch(RECORD), databases, task.accepts, since, clock)
@@ -118,6 +116,19 @@ def _save_data(task: Task, last: Saved | None, trusted: bool, clock: Clock, prog
     after.with_name(SUMMARY).write_text(json.dumps({"items": items, "claim": task.claim, **changes}))
     size = sum(entry.size for entry in listing.read(after))
     return Saved("", data, at, task.name, entries, size, moving=changes["moving"], unproven=changes["unproven"])
+
+
+def end_pass(databases: sqlite.Copies, before: Path, after: Path, since: int, live: bool = True) -> bool:
+    """Copy the busy databases of a folder that was just read, and tell whether there were any.
+
+    ``before``: its listing from before it was read, which is used up. ``after``: gets the listing for the record.
+    """
+    entries = listing.read(before)
+    listing.write(after, listing.settled(databases.root, entries, since) if live else entries)
+    busy = live and databases.take(listing.read(after))
+    listing.write(before, databases.listed(listing.read(after)))
+    before.replace(after)
+    return busy
 
 
 def _changes(task: Task, file: Path, missed: Sequence[str]) -> dict[str, Any]:
@@ -157,7 +168,7 @@ def _shown(path: str) -> str:
     return os.fsencode(path).decode(errors="backslashreplace")
 
 
-def _source(task: Task) -> tuple[Path, listing.Summary | None, bool]:
+def fill_source(task: Task) -> tuple[Path, listing.Summary | None, bool]:
     """Fill the folder to save. Return it, the fingerprint of MySQL's tables, and whether its files count as data."""
     folder = task.volume if task.method == "files" else task.scratch(DATA)
     if task.method == "mysql":
