@@ -22,10 +22,11 @@ SECRETS, RELEASES = "the secrets", "the history of releases"
 class Plan:
     """A rebuild from the state ``snapshot`` of a history. ``to``: a moment, the name of a point, or latest. ``asked``: the variables of its command.
 
-    ``parts``: by name. ``server``: those of them that return with their whole server, before it starts. ``recovers``: the role of that server must fill
-    its volume, unless that has data. ``over``: the saved secrets and records replace those that exist. ``fresh``: the cluster had no data. ``swap``: the
-    name of the swap for the other targets. ``keeps``: some of those had data before, which stays as a copy. ``restored``: all data is back.
-    ``early``: the name of the swap for the targets whose copies were made before any service stopped.
+    ``parts``: the targets, by name. ``server``: those of them that return with their whole server, before it starts.
+    ``recovers``: the role of that server must fill its volume, unless that has data. ``over``: the saved secrets and
+    records replace those that exist. ``fresh``: the cluster had no data. ``swap``: the name of the swap for the other
+    targets. ``keeps``: some of those had data before, which stays as a copy. ``restored``: all data is back. ``early``:
+    the name of the swap for the targets whose copies were made before any service stopped.
     """
 
     history: str

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Backup targets, their restore points in the store, and the steps that each kind of target offers.
 
-A target is one thing that is saved and restored, such as a database or a volume. Stored data and fields call it "part".
+A target is one thing that is saved and restored, such as a database or a volume. Stored data, labels and results call it "part".
 Playbooks know no kind: they take the targets from the roles' results and call the steps of ``Kind``.
 """
 
@@ -155,7 +155,7 @@ class Point:
     ``fingerprint``: of exactly this state; ``save`` fills it if it is asked to prove.
     """
 
-    part: str
+    target: str
     at: datetime
     name: str = ""
     id: str = ""

@@ -26,11 +26,11 @@ def copy(theirs: Databases, ours: Databases, step: Step, label: str) -> list[str
 
     def load(server: Databases, name: str, mask: str) -> list[str]:
         with dump.streamed(replace(server.psql.login, database=name), server.programs, "--no-privileges") as stream:
-            return ours.receive(step.part.database, label, stream, mask=mask)
+            return ours.receive(step.target.database, label, stream, mask=mask)
 
     warnings = load(theirs, step.source.database, step.mask)
     if step.mask:  # statistics, materialized views and dead rows still have the old values
-        load(ours, name_of(step.part.database, label), "")
+        load(ours, name_of(step.target.database, label), "")
     return warnings
 
 

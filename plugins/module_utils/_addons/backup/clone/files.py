@@ -21,17 +21,17 @@ _CARRY = ("python3", "-B", "-m", program.__name__)
 
 
 def carry(origin: BackupContext, context: BackupContext, step: Step, label: str) -> None:
-    (theirs, _), (ours, live) = _opened(origin, step.source), _opened(context, step.part)
-    exchange.begin_copy(ours.jobs.client, step.part, label, step.part.namespace, claims.shape(live)["spec"])
-    with ours.jobs.holding(step.part, ours.on_copy(step.part, label, step.part.namespace, {}), label) as receiver:
+    (theirs, _), (ours, live) = _opened(origin, step.source), _opened(context, step.target)
+    exchange.begin_copy(ours.jobs.client, step.target, label, step.target.namespace, claims.shape(live)["spec"])
+    with ours.jobs.holding(step.target, ours.on_copy(step.target, label, step.target.namespace, {}), label) as receiver:
         with (
             theirs.jobs.holding(step.source, theirs.source(step.source), f"for{label}") as source,
-            source.output(f"reading {step.part.name} in {origin.environment}", [*_CARRY, "send"], []) as stream,
+            source.output(f"reading {step.target.name} in {origin.environment}", [*_CARRY, "send"], []) as stream,
         ):
-            _feed(receiver, f"writing the copy of {step.part.name}", "receive", iter(partial(stream.read, MIB), b""))
+            _feed(receiver, f"writing the copy of {step.target.name}", "receive", iter(partial(stream.read, MIB), b""))
         if step.mask:
-            _feed(receiver, f"the mask of {step.part.name}", "mask", [step.mask.encode()])
-    exchange.end_copy(ours.jobs.client, step.part, label, step.part.namespace, {})
+            _feed(receiver, f"the mask of {step.target.name}", "mask", [step.mask.encode()])
+    exchange.end_copy(ours.jobs.client, step.target, label, step.target.namespace, {})
 
 
 def _opened(context: BackupContext, target: BackupTarget) -> tuple[Volume, Object]:

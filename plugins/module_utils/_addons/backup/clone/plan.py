@@ -26,7 +26,7 @@ class Step:
     """``mask``: a script; empty to take the data as it is."""
 
     source: BackupTarget
-    part: BackupTarget
+    target: BackupTarget
     mask: str
 
 
@@ -84,11 +84,11 @@ def check_exposure(found: Sequence[Step], unmasked: Sequence[str], has_backups: 
     """Refuse to let data in as it is, unless the inventory names it. A target that was added later is in no list."""
     problems: list[Problem] = []
     for step in found:
-        name = step.part.name
+        name = step.target.name
         is_masked = bool(step.mask)
         if not is_masked and name not in unmasked:
             problems.append(_without_mask(name))
-        if is_masked and _archives_wal(step.part, has_backups):
+        if is_masked and _archives_wal(step.target, has_backups):
             accepted = waivers.of_task()
             problems += accepted.problems(UNMASKED_WAL, name, _masked_too_late(name))
     waivers.refuse(problems)
@@ -117,5 +117,5 @@ def family(target: BackupTarget) -> str:
 
 
 def action(source: str, found: Sequence[Step]) -> str:
-    named = ", ".join(f"{step.part.name} ({'masked' if step.mask else 'not masked'})" for step in found)
+    named = ", ".join(f"{step.target.name} ({'masked' if step.mask else 'not masked'})" for step in found)
     return f"replace all data of {named} with that of {source}"

@@ -43,8 +43,8 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
         for line in (*lines, CheckModeMessage(f"Would {action}")):
             progress(line)
         return Prepared(action)
-    with swaps.preparing([step.part for step in steps], action, PLAYBOOK, asked) as swap:
+    with swaps.preparing([step.target for step in steps], action, PLAYBOOK, asked) as swap:
         for step in steps:
-            with Ticker(progress).during(f"Copying {step.part.name} from {name}"):
-                _CARRIERS.get(plan.family(step.part), files.carry)(origin, context, step, swap.label)
+            with Ticker(progress).during(f"Copying {step.target.name} from {name}"):
+                _CARRIERS.get(plan.family(step.target), files.carry)(origin, context, step, swap.label)
     return Prepared(action, swap.name)

@@ -34,10 +34,10 @@ _LOOK_SECONDS = 30.0
 
 @dataclass
 class Findings:
-    """What the trial of a service has shown so far. ``parts``: the data that its migration reaches."""
+    """What the trial of a service has shown so far. ``targets``: the data that its migration reaches."""
 
     service: str
-    parts: Sequence[BackupTarget]
+    targets: Sequence[BackupTarget]
     is_migrated: bool = False
     migration_seconds: float | None = None
     failure: str = ""
@@ -109,8 +109,8 @@ class CandidateTrial:
 
     def _users(self, trial: Findings) -> list[str]:
         """Return the started services that share the data. A service may have had another name."""
-        using = {name for target in trial.parts for name in target.services}
-        names = {target.name for target in trial.parts}
+        using = {name for target in trial.targets for name in target.services}
+        names = {target.name for target in trial.targets}
         reading = [original for original in self.running.services if names & {name for _, name in original.reads}]
         return [original.name for original in self.running.services if original.name in using or original in reading]
 
@@ -127,13 +127,13 @@ class CandidateTrial:
     # -- the migration
 
     def _migrate(self, trial: Findings, coming: planned.Planned, answers: Answers) -> None:
-        if not trial.parts:
+        if not trial.targets:
             trial.gaps.append("the migration, because no backup has its data")
             return
         migration, released = coming.migrations[trial.service], coming.released
         sandbox_pod_of = services.connect(self.box, released, self.copies, self.saved, self.fence, self.seconds)
         reader = databases.Databases(self.context, self.box.namespace, self.saved, released.servers)
-        with_schema = [target for target in trial.parts if target.kind in databases.KINDS]
+        with_schema = [target for target in trial.targets if target.kind in databases.KINDS]
         copies = {target: reader.opened(target, self.copies[target]) for target in with_schema}
         with Ticker(self.context.progress).during(f"Migrating the copy for {trial.service}"):
             before = {target: databases.contents_of(copies[target]) for target in with_schema}
@@ -150,7 +150,7 @@ class CandidateTrial:
         for target in with_schema:
             trial.harms += breaking_changes.of_database(target.name, before[target], after[target])
             trial.gaps += breaking_changes.gaps(before[target], after[target])
-        others = [target.name for target in trial.parts if target not in with_schema]
+        others = [target.name for target in trial.targets if target not in with_schema]
         trial.gaps += [f"the changes to {listed(others)}"] if others else []
 
     def _run_watched(self, trial: Findings, manifest: Object, migration: planned.Migration, answers: Answers) -> Object:

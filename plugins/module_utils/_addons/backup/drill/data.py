@@ -38,7 +38,7 @@ class Data:
         for number, (point, same) in enumerate(_sharing(self._mark(kind, present))):
             self._restore(kind, point, [each for each, _ in same], f"{LABEL}{number or ''}")
             for each, own in same:
-                if each.part in self.copies:
+                if each.target in self.copies:
                     self._finish(kind, each)
                     self._examine(kind, each, own)
             self.surveys.append(partial(self._survey, kind, [each for each, _ in same]))
@@ -51,7 +51,7 @@ class Data:
         """Measure the RPO, and return the targets that the store has. This comes before the mark, which makes a server archive its log at once."""
         kept: Sequence[Kept] = ()
         with self._step("Reading the backup storage for", "backup", measured):
-            kept = kind.kept([each.part for each in measured], flush=False)
+            kept = kind.kept([each.target for each in measured], flush=False)
         now = self.outcome.clock.now()
         for each, its in zip(measured, kept, strict=False):
             if its.span or its.points:
@@ -59,52 +59,52 @@ class Data:
                 each.rpo = max(0.0, (now - (its.span[1] if its.span else its.points[-1].at)).total_seconds())
             else:
                 step = "run `backup.yml`, which saves it or shows why that fails"
-                self.outcome.mark(each.part.name, "backup", Verdict.BAD, [f"the backup storage has no backup of it: {step}"])
+                self.outcome.mark(each.target.name, "backup", Verdict.BAD, [f"the backup storage has no backup of it: {step}"])
         return [each for each in measured if each.rpo is not None]
 
     def _mark(self, kind: Kind, measured: Sequence[Measured]) -> list[tuple[Measured, Point]]:
         """Return a point of each target with the fingerprint of its source. No backup is made: the drill must test those that exist."""
         name = f"{LABEL}-{self.outcome.clock.now():%Y%m%d-%H%M%S-%f}"
         with self._step("Counting the source of", "source", measured):
-            return list(zip(measured, kind.save([each.part for each in measured], name, quick=True, prove=True), strict=True)) if measured else []
+            return list(zip(measured, kind.save([each.target for each in measured], name, quick=True, prove=True), strict=True)) if measured else []
         return []
 
     def _restore(self, kind: Kind, point: Point, measured: Sequence[Measured], label: str) -> None:
         for each in measured:
-            self.made.callback(self._discard, kind, each.part, label)
+            self.made.callback(self._discard, kind, each.target, label)
         before = self.outcome.recovery
         with self._step("Restoring", "restore", measured):
             with self.outcome.recovering():
-                copies = kind.restore([each.part for each in measured], point, label, self.namespace)
+                copies = kind.restore([each.target for each in measured], point, label, self.namespace)
             for each, copy in zip(measured, copies, strict=True):
-                self.copies[each.part], each.rto = copy, self.outcome.recovery - before
+                self.copies[each.target], each.rto = copy, self.outcome.recovery - before
 
     def _finish(self, kind: Kind, each: Measured) -> None:
         """After a failure, the other checks take the copy as it is: the whole server can still return."""
         before, restoring, each.rto = self.outcome.recovery, each.rto or 0, None
         with self._step("Dumping and loading" if each.logged else "", "restore", [each]):
             with self.outcome.recovering():
-                self.copies[each.part] = kind.finish(each.part, self.copies[each.part])
+                self.copies[each.target] = kind.finish(each.target, self.copies[each.target])
             each.rto = restoring + self.outcome.recovery - before
 
     def _survey(self, kind: Kind, measured: Sequence[Measured]) -> None:
         with self._step("Reading the older backups of", "older", measured):
-            for each, found in zip(measured, kind.survey([each.part for each in measured], self.namespace), strict=True):
-                self.outcome.note(each.part.name, "older", found.coverage, found.damage)
-                self.outcome.mark(each.part.name, "older", Verdict.NOT_YET, found.lost)
+            for each, found in zip(measured, kind.survey([each.target for each in measured], self.namespace), strict=True):
+                self.outcome.note(each.target.name, "older", found.coverage, found.damage)
+                self.outcome.mark(each.target.name, "older", Verdict.NOT_YET, found.lost)
 
     def _examine(self, kind: Kind, each: Measured, point: Point) -> None:
-        each.point, copy = point.name or stamp(point.at), self.copies[each.part]
+        each.point, copy = point.name or stamp(point.at), self.copies[each.target]
         with self._step("Comparing", "content", [each]):
             if point.fingerprint is None:
                 raise NotFound(f"the restore point {each.point} has no fingerprint of its source to compare with: run `backup.yml`")
-            each.fingerprint = fingerprint_of(kind, each.part, copy)
-            problems = [*compared(point.fingerprint, each.fingerprint), *filter(None, [each.part.doubt(point.changed)])]
+            each.fingerprint = fingerprint_of(kind, each.target, copy)
+            problems = [*compared(point.fingerprint, each.fingerprint), *filter(None, [each.target.doubt(point.changed)])]
             read = f"the {each.count:,} rows or files of the restore point {each.point}"
             coverage = Coverage.of(read, without=[str(point.changed)] if point.changed.count else [])
-            self.outcome.note(each.part.name, "content", coverage, problems)
+            self.outcome.note(each.target.name, "content", coverage, problems)
         with self._step("Checking", "damage", [each]):
-            self.outcome.note(each.part.name, "damage", Coverage.of("the structure of the copy"), kind.check(each.part, copy))
+            self.outcome.note(each.target.name, "damage", Coverage.of("the structure of the copy"), kind.check(each.target, copy))
 
     def _discard(self, kind: Kind, target: BackupTarget, label: str) -> None:
         with self.outcome.checking("cleanup", target.name):
@@ -112,7 +112,7 @@ class Data:
 
     @contextmanager
     def _step(self, doing: str, check: str, measured: Sequence[Measured]) -> Iterator[None]:
-        names = [each.part.name for each in measured]
+        names = [each.target.name for each in measured]
         with ExitStack() as stack:
             stack.enter_context(self.outcome.checking(check, *names))
             if names and doing:

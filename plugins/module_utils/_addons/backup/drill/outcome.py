@@ -33,7 +33,7 @@ _WORDS = {Verdict.BAD: "FAILED", Verdict.UNKNOWN: "UNKNOWN", Verdict.NOT_YET: "s
 class Measured:
     """The figures of a target; None until its step has passed. ``logged``: the store has its log, so the objective ``rpo`` applies, and not ``files_rpo``."""
 
-    part: BackupTarget
+    target: BackupTarget
     logged: bool = False
     point: str = ""
     rpo: float | None = None
@@ -59,7 +59,7 @@ class Outcome:
     clock: Clock
     started: datetime
     history: str = ""
-    parts: list[Measured] = field(default_factory=list)
+    targets: list[Measured] = field(default_factory=list)
     images: dict[str, str] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
     recovery: float = 0.0
@@ -133,11 +133,11 @@ class Outcome:
 
     def judge(self, objectives: Objectives) -> None:
         """Compare the measured times with the objectives."""
-        for each in self.parts:
+        for each in self.targets:
             if each.rpo is not None:
                 name, most = ("rpo", objectives.rpo) if each.logged else ("files_rpo", objectives.files_rpo)
                 over = _over("its newest data in the backup storage was {} old", each.rpo, name, most)
-                self.note(each.part.name, "RPO", Coverage.of("the age of its newest data"), over)
+                self.note(each.target.name, "RPO", Coverage.of("the age of its newest data"), over)
         if self.rto is not None:
             over = _over("the recovery took {}", self.rto, "rto", objectives.rto)
             self.note(ENVIRONMENT, "RTO", Coverage.of("the time to restore and start"), over)
@@ -145,16 +145,16 @@ class Outcome:
     @property
     def rto(self) -> float | None:
         """None unless all targets and services came back: a recovery that fails is not a fast one."""
-        back = self.parts and all(each.rto is not None for each in self.parts) and not self.has_failed("start")
+        back = self.targets and all(each.rto is not None for each in self.targets) and not self.has_failed("start")
         return self.recovery if back else None
 
     def rpo(self, logged: bool) -> float | None:
-        ages = [each.rpo for each in self.parts if each.logged == logged]
+        ages = [each.rpo for each in self.targets if each.logged == logged]
         return None if None in ages else max((age for age in ages if age is not None), default=None)
 
     @property
     def passed(self) -> bool:
-        return not self._not_good() and all(each.fingerprint is not None for each in self.parts)
+        return not self._not_good() and all(each.fingerprint is not None for each in self.targets)
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -167,7 +167,7 @@ class Outcome:
             "rpo_seconds": _rounded(self.rpo(True)),
             "files_rpo_seconds": _rounded(self.rpo(False)),
             "rto_seconds": _rounded(self.rto),
-            "parts": [self._target(each) for each in self.parts],
+            "parts": [self._target(each) for each in self.targets],
             "images": self.images,
             # Only the first line: the others quote logs, which may show rows, and the statement is kept for good.
             "problems": [_line(each).partition("\n")[0] for each in self.failures()],
@@ -177,22 +177,22 @@ class Outcome:
 
     def _target(self, each: Measured) -> dict[str, Any]:
         return {
-            "name": each.part.name,
-            "kind": each.part.kind,
+            "name": each.target.name,
+            "kind": each.target.kind,
             "point": each.point,
-            "passed": each.fingerprint is not None and not self._not_good(each.part.name),
+            "passed": each.fingerprint is not None and not self._not_good(each.target.name),
             "items": len(each.fingerprint or ()),
             "count": each.count,
             "sha256": each.sha256,
             "rpo_seconds": _rounded(each.rpo),
             "rto_seconds": _rounded(each.rto),
-            "examined": list(self.coverage(each.part.name).examined),
-            "not_examined": list(self.coverage(each.part.name).unexamined),
+            "examined": list(self.coverage(each.target.name).examined),
+            "not_examined": list(self.coverage(each.target.name).unexamined),
         }
 
     def table(self) -> list[str]:
         """Return a line for each target, and for each other subject of a check. Then name the gaps."""
-        rows = [(each.part.name, each.part.kind, *_figures(each), self._result(each.part.name)) for each in self.parts]
+        rows = [(each.target.name, each.target.kind, *_figures(each), self._result(each.target.name)) for each in self.targets]
         others = dict.fromkeys(each.subject for each in self.findings if each.subject not in {ENVIRONMENT, *(row[0] for row in rows)})
         rows += [(subject, "", "", "", "", "", self._result(subject)) for subject in others]
         worst = max(filter(None, (self.rpo(True), self.rpo(False))), default=None)

@@ -61,13 +61,13 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
     backend = StateBackend.of(params["state_backend"])
     _check(params)
     outcome = Outcome(given.environment, "person" if given.key else "environment", context.clock, context.clock.now())
-    outcome.parts = [Measured(target) for _, same in by_kind(declared(context.results), context) for target in same]
+    outcome.targets = [Measured(target) for _, same in by_kind(declared(context.results), context) for target in same]
     client = Client.open(context.kubeconfig)
     context = replace(context, store=_store(given, outcome, progress))
     secrets = _look(client, context, backend, params, outcome)
     candidates = Candidates.of(params["candidates"]) if params["candidates"] else None
     if check_mode:
-        names = ", ".join(each.part.name for each in outcome.parts) or "nothing"
+        names = ", ".join(each.target.name for each in outcome.targets) or "nothing"
         progress(CheckModeMessage(f"Would restore {names} into the namespace {params['namespace']}"))
         if candidates:
             progress(CheckModeMessage(f"Would try the migration of {', '.join(candidates.digests)} there"))
@@ -77,7 +77,7 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
         with outcome.checking("images", ENVIRONMENT), Ticker(progress).during("Reading the saved records and images"):
             outcome.note(ENVIRONMENT, "images", *images.read(context, params["environment"]))
     tried = None
-    if context.store and outcome.parts:
+    if context.store and outcome.targets:
         with sandbox.opened(client, Kubectl.find(context.kubeconfig, params["namespace"], progress), context.clock, progress) as box:
             tried = Drill(context, box, outcome, secrets).run(given.settings.skip_start, params["timeout"], candidates)
     outcome.judge(given.settings.objectives)
@@ -89,7 +89,7 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
 
 
 def _untried(candidates: Candidates, outcome: Outcome) -> TrialOutcome:
-    if outcome.parts:
+    if outcome.targets:
         return TrialOutcome(candidates.plan, unknown="the drill has not restored all data")
     gaps = ("the migration, because no backup has its data",)
     results = [ServiceTrial(name, digest, not_examined=gaps) for name, digest in candidates.digests.items()]
@@ -178,15 +178,15 @@ class Drill:
     def run(self, skips: Sequence[str], seconds: int, candidates: Candidates | None = None) -> TrialOutcome | None:
         """Return the outcome for the candidates, if their trial has begun."""
         outcome, tools = self.outcome, self.context.results.get("postgres", {}).get("psql", {})
-        users = {name for each in outcome.parts for name in each.part.services}
+        users = {name for each in outcome.targets for name in each.target.services}
         skips = sorted(users) if "*" in skips else skips
         with outcome.checking("drill", ENVIRONMENT), ExitStack() as made:
             released = services.read(self.box.client, self.context.params["services_namespace"], users, skips)
             fence = services.fence(self.box, tools.get("namespace", ""), tools.get("pod", ""))
             data = Data(outcome, self.box.namespace, Ticker(self.context.progress), made)
-            for kind, same in by_kind([each.part for each in outcome.parts], self.context):
-                data.prove(kind, [each for each in outcome.parts if each.part in same])
-            is_whole = len(data.copies) == len(outcome.parts)
+            for kind, same in by_kind([each.target for each in outcome.targets], self.context):
+                data.prove(kind, [each for each in outcome.targets if each.target in same])
+            is_whole = len(data.copies) == len(outcome.targets)
             if not (candidates and is_whole):
                 data.read_older_backups()
             made.callback(self.box.stop)

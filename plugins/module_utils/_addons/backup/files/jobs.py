@@ -228,7 +228,7 @@ class Jobs:
                 self.client.delete(JOB, work.namespace, work.name)
             if "error" not in said:
                 raise
-            raise (Conflict if said["empty"] else CommandFailed)(f"{work.part}: {said['error']}", empty=said["empty"]) from None
+            raise (Conflict if said["empty"] else CommandFailed)(f"{work.target}: {said['error']}", empty=said["empty"]) from None
         if not (result := self._result(work.namespace, work.name)):
             raise Unreachable(f"the Job {work.namespace}/{work.name} has ended, but its log is gone: run the command again")
         if not cron_job:

@@ -122,7 +122,7 @@ class Volume:
 
         return list(map(one, targets))
 
-    def finish(self, _part: BackupTarget, copy: Copy) -> Copy:
+    def finish(self, _target: BackupTarget, copy: Copy) -> Copy:
         return copy
 
     def restore(self, targets: Sequence[BackupTarget], restore_to: RestoreTo, label: str, namespace: str = "") -> list[Copy]:
@@ -167,7 +167,7 @@ class Volume:
             exchange.delete(self.jobs, namespace, claim["metadata"]["name"], claim["metadata"]["uid"])
 
     def _point(self, target: BackupTarget, restore_to: RestoreTo) -> Point:
-        if isinstance(restore_to, Point) and restore_to.part == target.name:
+        if isinstance(restore_to, Point) and restore_to.target == target.name:
             return restore_to
         if isinstance(restore_to, Point):  # targets share a point by its name
             fitting = [each for each in self.jobs.points(target) if (each.name == restore_to.name if restore_to.name else each.at <= restore_to.at)]

@@ -61,7 +61,7 @@ class Work:
 
     name: str
     namespace: str
-    part: str
+    target: str
     source: Source
     task: Mapping[str, Any]
     image: str
@@ -71,7 +71,7 @@ class Work:
 
     @property
     def labels(self) -> dict[str, str]:
-        own = {NAME: "backup", COMPONENT: "backup", INSTANCE: self.name, PART: short(self.part, 63)}
+        own = {NAME: "backup", COMPONENT: "backup", INSTANCE: self.name, PART: short(self.target, 63)}
         return own | ({_SAVES: own[PART]} if self.task["step"] == "save" else {})
 
     @property
@@ -143,7 +143,7 @@ def _job(work: Work) -> Object:
     pod = {
         "restartPolicy": "Never",
         **ISOLATED,
-        **({"hostname": short(f"backup-{work.part}", 63)} if _SAVES in labels else {}),  # see pod.repository.unlock
+        **({"hostname": short(f"backup-{work.target}", 63)} if _SAVES in labels else {}),  # see pod.repository.unlock
         "imagePullSecrets": work.pod.image_pull_secrets,
         "securityContext": {**source.identity, **RESTRICTED_POD, "runAsNonRoot": source.identity.get("runAsUser") != 0},
         "affinity": affinity,
@@ -185,5 +185,5 @@ def _placed(work: Work) -> tuple[dict[str, str], Object]:
         affinity["podAffinity"] = {required: [{"labelSelector": {"matchExpressions": terms}, "topologyKey": HOSTNAME}]}
     if _SAVES in labels:
         # All nodes have the same system, so this allows one such pod in the cluster.
-        affinity["podAntiAffinity"] = {required: [{"labelSelector": {"matchLabels": saving(work.part)}, "topologyKey": "kubernetes.io/os"}]}
+        affinity["podAntiAffinity"] = {required: [{"labelSelector": {"matchLabels": saving(work.target)}, "topologyKey": "kubernetes.io/os"}]}
     return labels, affinity

@@ -20,6 +20,7 @@ FORMAT = stored.Format("record of a restore")
 PREPARING, READY, SWAPPING, DONE = "preparing", "ready", "swapping", "done"
 LABEL = re.compile(r"(?:old|new)[0-9]{12}")
 _DIGITS = "%y%m%d%H%M%S"
+_TARGETS = "parts"  # the stored key of ``Swap.targets``
 
 
 @dataclass(frozen=True)
@@ -32,7 +33,7 @@ class Swap:
 
     name: str
     label: str
-    parts: Sequence[BackupTarget]
+    targets: Sequence[BackupTarget]
     action: str
     playbook: str
     asked: Mapping[str, str]
@@ -46,14 +47,14 @@ class Swap:
 
     @property
     def services(self) -> list[str]:
-        return sorted({name for target in self.parts for name in target.services})
+        return sorted({name for target in self.targets for name in target.services})
 
     @property
     def names(self) -> str:
-        return ", ".join(target.name for target in self.parts)
+        return ", ".join(target.name for target in self.targets)
 
     def touches(self, targets: Collection[BackupTarget]) -> bool:
-        return bool({target.name for target in self.parts} & {target.name for target in targets})
+        return bool({target.name for target in self.targets} & {target.name for target in targets})
 
 
 @dataclass(frozen=True)
@@ -65,8 +66,9 @@ class Journal:
         return [_parsed(each.content, f"the record {GROUP}/{each.name}") for each in self.store.read(GROUP)]
 
     def write(self, swap: Swap) -> Swap:
-        stored_targets = [{"role": target.role, "declared": {**target.declared, "services": target.services}} for target in swap.parts]
-        content = json.dumps({**asdict(swap), "parts": stored_targets, "format": FORMAT.version}).encode()
+        stored_targets = [{"role": target.role, "declared": {**target.declared, "services": target.services}} for target in swap.targets]
+        record = {_TARGETS if key == "targets" else key: value for key, value in asdict(swap).items()}
+        content = json.dumps({**record, _TARGETS: stored_targets, "format": FORMAT.version}).encode()
         self.store.write(GROUP, swap.name, content, self.store.get(GROUP, swap.name))
         return swap
 
@@ -96,4 +98,5 @@ def label_of_new(old: str) -> str:
 def _parsed(content: bytes, where: str) -> Swap:
     value = read_json(content, where, KEPT)
     value = FORMAT.open(value, value.pop("format"), where)
-    return Swap(**{**value, "parts": [BackupTarget.of(each["declared"], each["role"]) for each in value["parts"]]})
+    targets = [BackupTarget.of(each["declared"], each["role"]) for each in value.pop(_TARGETS)]
+    return Swap(**value, targets=targets)

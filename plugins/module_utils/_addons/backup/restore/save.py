@@ -47,7 +47,7 @@ def save(context: BackupContext, targets: Sequence[BackupTarget], name: str, qui
             else:
                 failures.append((names, error))
     if failures:
-        saved = [f"{', '.join(point.part for point in points)}: saved as {name}"] if points else []
+        saved = [f"{', '.join(point.target for point in points)}: saved as {name}"] if points else []
         raise type(failures[0][1])("\n".join([*(f"{names}: not saved: {error.message}" for names, error in failures), *saved]))
     return points
 

@@ -51,7 +51,7 @@ class Request:
 class Plan:
     """``restore_to``: by the name of each target that is restored from the store. ``moment``: the latest state among them."""
 
-    parts: Sequence[BackupTarget]
+    targets: Sequence[BackupTarget]
     action: str
     restore_to: Mapping[str, RestoreTo]
     lines: Sequence[str]
@@ -118,8 +118,8 @@ def _action(request: Request, targets: Sequence[BackupTarget], goal: str) -> str
 def prepare(swaps: Swaps, request: Request, planned: Plan, damaged: bool) -> Swap:
     """Make the copies, and check them. ``damaged``: accept a copy with damage, which may be the best that is left."""
     context, made = swaps.context, dict[str, Copy]()
-    with swaps.preparing(planned.parts, planned.action, PLAYBOOK, asdict(request), request.to if request.returns else "") as swap:
-        for kind, same in () if request.returns else by_kind(planned.parts, context):
+    with swaps.preparing(planned.targets, planned.action, PLAYBOOK, asdict(request), request.to if request.returns else "") as swap:
+        for kind, same in () if request.returns else by_kind(planned.targets, context):
             for targets, restore_to in _together(same, planned.restore_to):
                 with Ticker(context.progress).during(f"Restoring {', '.join(target.name for target in targets)} beside the live data"):
                     copies = kind.restore(targets, restore_to, swap.label)
@@ -140,7 +140,7 @@ def _together(targets: Sequence[BackupTarget], restore_to_by_name: Mapping[str, 
     groups: dict[RestoreTo, list[BackupTarget]] = {}
     for target in targets:
         restore_to = restore_to_by_name[target.name]
-        groups.setdefault(replace(restore_to, part="", size=0, fingerprint=None) if isinstance(restore_to, Point) else restore_to, []).append(target)
+        groups.setdefault(replace(restore_to, target="", size=0, fingerprint=None) if isinstance(restore_to, Point) else restore_to, []).append(target)
     return [(same, restore_to_by_name[same[0].name]) for same in groups.values()]
 
 
@@ -154,7 +154,7 @@ def _damage(kind: Kind, target: BackupTarget, copy: Copy, restore_to: RestoreTo)
 def compare(swaps: Swaps, swap: Swap, made: Mapping[str, Copy]) -> None:
     """Show what each target loses by the swap. ``made``: the copies that this run has restored, by target."""
     progress = swaps.context.progress
-    for kind, target in swaps.each(swap.parts):
+    for kind, target in swaps.each(swap.targets):
         copies = {copy.label: copy for copy in kind.copies(target)}
         if swap.state == journal.SWAPPING and (swap.name in copies or swap.label not in copies):
             progress(f"{target.name}: its swap has begun")

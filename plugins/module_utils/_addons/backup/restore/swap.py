@@ -87,9 +87,9 @@ class Swaps:
         if swap.state not in (READY, SWAPPING):
             raise Conflict(f"the copy for {swap.name} is {'in place already' if swap.state == DONE else 'not complete'}")
         for other in self.journal.read():
-            if other.state == SWAPPING and other.name != swap.name and other.touches(swap.parts):
+            if other.state == SWAPPING and other.name != swap.name and other.touches(swap.targets):
                 swap = self._supersede(other, swap)
-        steps = self.each(swap.parts)
+        steps = self.each(swap.targets)
         forgotten = migrations.forget(self.services.client, self.services.namespace, swap.services)
         stopping = {name for kind, target in steps if kind.stops_services for name in target.services}
         # A pod of the version that goes must never see the restored data.
@@ -105,7 +105,7 @@ class Swaps:
         for line in migrations.next_release(forgotten):
             self.context.progress(line)
         if swap.returns:
-            self._forget(swap.label, swap.parts)
+            self._forget(swap.label, swap.targets)
         return self.journal.write(replace(swap, state=DONE))
 
     def _stop(self, swap: Swap, names: Sequence[str]) -> Swap:
@@ -139,11 +139,11 @@ class Swaps:
         """Take the targets whose old data is live again out of the record that kept it."""
         for earlier in self.journal.read():
             if earlier.name == name:
-                left = [target for target in earlier.parts if not any(target.name == each.name for each in targets)]
-                self.journal.write(replace(earlier, parts=left)) if left else self.journal.remove(earlier)
+                left = [target for target in earlier.targets if not any(target.name == each.name for each in targets)]
+                self.journal.write(replace(earlier, targets=left)) if left else self.journal.remove(earlier)
 
     def _discard(self, swap: Swap, labels: Sequence[str]) -> None:
-        for kind, target in self.each(swap.parts):
+        for kind, target in self.each(swap.targets):
             for label in labels:
                 kind.discard(target, Copy(label))
         self.journal.remove(swap)  # last, because a repeated run finds the rest by it

@@ -73,7 +73,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     # With two points of one name, a restore could take the one that came after the damage.
     taken = [point for kept in (kept_of(targets, context) if params["point"] else {}).values() for point in kept.points if point.name == name]
     if taken:
-        raise InvalidInput(f"{taken[0].part} has a restore point {name} already, of {tell.when(taken[0].at)}: choose another name")
+        raise InvalidInput(f"{taken[0].target} has a restore point {name} already, of {tell.when(taken[0].at)}: choose another name")
     if check_mode or not targets:
         names = ", ".join(target.name for target in targets)
         planned = CheckModeMessage(f"Would save {names} as the restore point {name}")
@@ -81,7 +81,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         return Saved([], bool(targets))
     context.store.check_room()
     points = save.save(context, targets, name, params["quick"])
-    progress(f"Saved {', '.join(point.part for point in points)} as the restore point {name}")
+    progress(f"Saved {', '.join(point.target for point in points)} as the restore point {name}")
     return Saved(list(map(_plain, points)), True)
 
 
@@ -103,10 +103,10 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
         raise type(error)(f"nothing was released, because the data can't be saved before its migration: {error.message}\n{step}") from None
     lines = []
     for service, same in wanted.items():
-        if own := [point for point in points if any(point.part == target.name for target in same)]:
+        if own := [point for point in points if any(point.target == target.name for target in same)]:
             progress(f"Set the restore point {own[0].name} before the migration of {service}")
             _note_point(context, params, service, own[0].name)
-            earlier = [point.name for point in tried.get(own[0].part, Kept()).points if point.name.startswith(prefix) and point.name != own[0].name]
+            earlier = [point.name for point in tried.get(own[0].target, Kept()).points if point.name.startswith(prefix) and point.name != own[0].name]
             for name, before in [(own[0].name, "this migration"), *((name, "the first attempt") for name in earlier[:1])]:
                 command = tell.command(_commands(context), "restore", service=service, to=name)
                 lines.append(aftermath.offer(service, before, command))
@@ -176,7 +176,7 @@ def _version(
         line = f"With GitOps, the version stays. If another one served then, return to it first: {command}"
         return version.Return(lines=[] if params["keep_version"] else [line])
     assert planned.moment is not None  # only a rebuild plans without one
-    restored = version.Restored(planned.parts, declared(context.results), planned.moment, request.to)
+    restored = version.Restored(planned.targets, declared(context.results), planned.moment, request.to)
     return version.choose(_revisions(context), restored, params["keep_version"])
 
 
@@ -249,7 +249,7 @@ def _commands(context: BackupContext) -> Mapping[str, str]:
 
 
 def _plain(point: Point) -> dict[str, Any]:
-    return {"part": point.part, "at": point_in_time.written(point.at), "name": point.name, "size": point.size}
+    return {"part": point.target, "at": point_in_time.written(point.at), "name": point.name, "size": point.size}
 
 
 def _shown(lines: Iterable[str], progress: Progress) -> list[str]:

@@ -62,7 +62,7 @@ def _limits(target: BackupTarget, kept: Kept) -> list[str]:
 
 
 def _point(point: Point) -> Sequence[str]:
-    return point.part, when(point.at), point.name, f"{point.size:,}" if point.size else ""
+    return point.target, when(point.at), point.name, f"{point.size:,}" if point.size else ""
 
 
 def losses(target_name: str, live: Fingerprint, copy: Fingerprint) -> list[str]:
@@ -96,7 +96,7 @@ def kept_copies(swaps: Sequence[Swap], commands: Mapping[str, str]) -> list[str]
             stopped = ", and its services may be stopped" if swap.stopped else ""
             lines.append(f"A run began to {swap.action}, and has not ended{stopped}; to finish it: {command(commands, swap.playbook, **swap.asked)}")
         elif swap.state == DONE:
-            back = [command(commands, "restore", service=name, to=swap.name) for name in _covering(swap.parts)]
+            back = [command(commands, "restore", service=name, to=swap.name) for name in _covering(swap.targets)]
             lines += [f"The old data of {swap.names} is kept as {swap.name}", *(f"  to return to it: {each}" for each in back), f"  {delete}"]
         elif not swap.returns:
             lines.append(f"A copy of {swap.names} that was never swapped in takes space; {delete}")

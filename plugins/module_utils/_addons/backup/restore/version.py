@@ -40,22 +40,22 @@ class Return:
 
 @dataclass(frozen=True)
 class Restored:
-    """``parts``: those that return, of ``all_parts``. ``point``: the name of the restore point, or any other text."""
+    """``targets``: those that return, of ``all_targets``. ``point``: the name of the restore point, or any other text."""
 
-    parts: Sequence[BackupTarget]
-    all_parts: Sequence[BackupTarget]
+    targets: Sequence[BackupTarget]
+    all_targets: Sequence[BackupTarget]
     moment: datetime
     point: str
 
     @property
     def services(self) -> list[str]:
-        return sorted({name for target in self.parts for name in target.services})
+        return sorted({name for target in self.targets for name in target.services})
 
     def decides_version(self, service: str) -> bool:
         """A version must fit its databases, or without one, all its data."""
-        own = [target for target in self.all_parts if service in target.services and not target.dispensable]
+        own = [target for target in self.all_targets if service in target.services and not target.dispensable]
         deciding = [target for target in own if target.kind in _DATABASES] or own
-        return all(target in self.parts for target in deciding)
+        return all(target in self.targets for target in deciding)
 
 
 def choose(revisions: Sequence[Revision], restored: Restored, keeps: bool) -> Return:

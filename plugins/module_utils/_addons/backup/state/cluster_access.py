@@ -89,6 +89,6 @@ class ClusterAccess:
         return tell.command(self.option["commands"], playbook, **variables)
 
     @property
-    def parts(self) -> list[BackupTarget]:
+    def targets(self) -> list[BackupTarget]:
         """The targets that the roles have declared, and that are saved."""
         return [target for target in declared(self.context(None).results) if not target.dispensable]

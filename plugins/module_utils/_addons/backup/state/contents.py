@@ -47,7 +47,7 @@ class State:
         return Results.among(cache.results_in(self.group(cache.GROUP))).by_role
 
     @property
-    def parts(self) -> list[BackupTarget]:
+    def targets(self) -> list[BackupTarget]:
         return [target for target in declared(self.results) if not target.dispensable]
 
     @property

@@ -39,7 +39,7 @@ def holders(place: ClusterAccess, client: Client) -> dict[str, str]:
     namespaces = {SECRETS: place.option["store_namespace"], RELEASES: place.backend.services_namespace}
     found = {name: _identity(client.get(NAMESPACE, None, namespace)) for name, namespace in namespaces.items()}
     servers: dict[tuple[str, str, str], str] = {}
-    for target in place.parts:
+    for target in place.targets:
         key = (target.kind, target.namespace, target.claim)
         servers[key] = found[target.name] = servers[key] if key in servers else _holder(place, client, target)
     return found

@@ -106,7 +106,7 @@ def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
 
 
 def _returning(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> list[BackupTarget]:
-    targets = [target for target in state.parts if only is None or target.name in only]
+    targets = [target for target in state.targets if only is None or target.name in only]
     if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
         # RDS has outlived the cluster, and is newer than any backup.
         return [target for target in targets if target.kind != "rds"]
@@ -126,7 +126,7 @@ def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: S
     goal = "the last backup" if made.to == point_in_time.LATEST else made.to
     serving = history.current(state.revisions)
     lines = [f"From the backup chain {made.history} in {place.given.settings.store.location}:"]
-    lines += [f"  {target.name} ({target.kind}) {f'returns to {goal}' if target.name in made.parts else 'stays as it is'}" for target in state.parts]
+    lines += [f"  {target.name} ({target.kind}) {f'returns to {goal}' if target.name in made.parts else 'stays as it is'}" for target in state.targets]
     if made.over:
         lines.append(f"  the secrets, the records and the CA return to {tell.when(source.snapshot.at)}")
         lines += [f"  {name} runs {each.label}" for name, each in versions(serving.manifests if serving else ()).items()]
@@ -167,8 +167,8 @@ class Rebuild:
     @property
     def _swapped(self) -> list[BackupTarget]:
         """The targets that come back beside the live data, as the roles declare them now."""
-        now = {(target.kind, target.name): target for target in self.place.parts}
-        return [now.get((target.kind, target.name), target) for target in self._state.parts if target.name in {*self.plan.parts} - {*self.plan.server}]
+        now = {(target.kind, target.name): target for target in self.place.targets}
+        return [now.get((target.kind, target.name), target) for target in self._state.targets if target.name in {*self.plan.parts} - {*self.plan.server}]
 
     def _note(self, **changes: Any) -> None:
         begun = self._begun() or self.plan
@@ -205,7 +205,7 @@ class Rebuild:
             self._saved.restore_images(Path(registry_dir))
         if runs and not self._begun():
             # Only the roles can make a server or a login that is gone.
-            standing = [target for target in self._swapped if target in self.place.parts and losses.exists(self.place, target)]
+            standing = [target for target in self._swapped if target in self.place.targets and losses.exists(self.place, target)]
             early = self._prepare(standing, accepted)[0]
             self._note(early=early.name if early else "")
         elif self.place.cluster:
@@ -278,7 +278,7 @@ class Rebuild:
 
     def _tidy(self, swaps: Swaps, swap: journal.Swap) -> None:
         # A lost claim leaves no old data. Without ``keeps``, the roles have just made the servers, and no service has written to them.
-        labels = (copy.label for kind, target in swaps.each(swap.parts) for copy in kind.copies(target))
+        labels = (copy.label for kind, target in swaps.each(swap.targets) for copy in kind.copies(target))
         if not (self.plan.keeps and swap.name in labels):
             swaps.delete(swap)
             return

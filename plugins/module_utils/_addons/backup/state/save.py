@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup import notes
-from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import save as parts
+from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.restore import save as restore_points
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state import images, live, losses
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._addons.backup.state.contents import State
@@ -61,14 +61,14 @@ class Result:
         return bool(self.saved)
 
 
-def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: str = "") -> Result:
-    """``with_parts``: also save the targets, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
+def save(place: ClusterAccess, request: Request, check_mode: bool, point_name: str = "") -> Result:
+    """``point_name``: also save the targets, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
     cluster = place.cluster
     if cluster is None:
         return Result()
     noted = notes.read(cluster)
     if not remembered(place.given).history:
-        if with_parts and not losses.is_empty(place, noted):
+        if point_name and not losses.is_empty(place, noted):
             raise NotFound(f"no run has turned the backups on: run {place.command('site')}")
         return Result()
     if noted.unfinished:
@@ -85,16 +85,16 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
     store = found(place.given, place.progress)
     if store is None or not store.history:
         said = f"{place.given.settings.store.location} lacks the backup chain of this cluster: run {place.command('site')}, which begins one"
-        if with_parts or not check_mode:  # in check mode, an earlier task would have begun it
+        if point_name or not check_mode:  # in check mode, an earlier task would have begun it
             raise NotFound(said)
         return Result(warnings=[f"nothing was saved, because {said}"])
     if _has_nothing(place, cluster, store, noted):
         return Result()
-    intact = [target for target in place.parts if with_parts and now[target.name] and target.name not in lost]
-    points = _save_targets(place, cluster, store, intact, with_parts, check_mode)
-    done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
+    intact = [target for target in place.targets if point_name and now[target.name] and target.name not in lost]
+    points = _save_targets(place, cluster, store, intact, point_name, check_mode)
+    done = _save_state(place, cluster, store, replace(request, point=point_name or request.point), check_mode)
     if not check_mode:
-        warnings += moving.catch_up(store, place.parts)
+        warnings += moving.catch_up(store, place.targets)
         notes.write(cluster, _after_save(noted, store.history, now, lost))
     return Result([*points, *done.saved], [*warnings, *done.warnings])
 
@@ -125,7 +125,7 @@ def _save_targets(
         return [target.name for target in intact]
     namespace = place.backend.services_namespace
     early = not history.current(history.read(cluster.client, namespace, namespace))
-    return [point.part for point in parts.save(place.context(store), intact, name, quick=True, early=early, last=True)]
+    return [point.target for point in restore_points.save(place.context(store), intact, name, quick=True, early=early, last=True)]
 
 
 def _save_state(place: ClusterAccess, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:

@@ -108,7 +108,7 @@ def _in_the_store(place: ClusterAccess, noted: Notes, request: Request) -> Absen
     location = place.given.settings.store.location
     if place.cluster and not losses.is_empty(place, noted):
         lost = losses.lost(noted.holders, losses.holders(place, place.cluster.client)) if noted.holders else []
-        rds = {target.name for target in place.parts if target.kind == "rds"}
+        rds = {target.name for target in place.targets if target.kind == "rds"}
         lost = [name for name in lost if not (request.snapshot and name in rds)]
         said = f"  the backup chain {noted.history} in {location} has {', '.join(lost)}, which the cluster has lost"
         return Absent(said, [place.command("restore")], lost, bool(rds & set(lost)), True) if lost else None
@@ -141,7 +141,7 @@ def _newest(place: ClusterAccess) -> tuple[str, list[str], str]:
     except Denied:
         return listed, names, "FILE"
     for last in saved.snapshots()[-1:]:
-        listed = ", ".join([*(f"the data of {target.name}" for target in saved.load(last.id).parts), f"and the secrets and records of {stamp(last.at)}"])
+        listed = ", ".join([*(f"the data of {target.name}" for target in saved.load(last.id).targets), f"and the secrets and records of {stamp(last.at)}"])
     return listed.removeprefix("and "), names, given.key
 
 

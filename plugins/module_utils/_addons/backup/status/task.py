@@ -55,7 +55,7 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
         began = _began(context)
         sleep = sleep_record.read(Store.of(option["state"]))
         resting = (Verdict.NOT_YET, f"no data changes and none is saved: {sleep.told}")
-        found = [_finding(environment, _BACKUP, resting)] if sleep.told else list(_parts(context, objectives, began, sleep.spans(utc_now())))
+        found = [_finding(environment, _BACKUP, resting)] if sleep.told else list(_targets(context, objectives, began, sleep.spans(utc_now())))
     except SlipwayError as error:
         found = [_finding(environment, _BACKUP, (Verdict.UNKNOWN, error.message))]
     found.append(_finding(environment, DRILL, _drill(option["state"], objectives, began)))
@@ -73,7 +73,7 @@ def _began(context: BackupContext) -> datetime:
     raise NotFound(f"the cluster saves nothing to {context.store.location} yet; run `site.yml`")
 
 
-def _parts(context: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
+def _targets(context: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
     for kind, targets in by_kind(declared(context.results), context):
         try:
             judged = [

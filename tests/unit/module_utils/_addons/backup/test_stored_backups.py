@@ -45,7 +45,7 @@ def test_an_unfinished_restore_and_rebuild_open(site: Site) -> None:
     cluster = documents.Store.of({"kubeconfig": site.api.kubeconfig(site.project), "namespace": "kube-system", "environment": "shop"})
     assert cluster
     [swap] = journal.Journal(cluster).read()
-    assert (swap.state, swap.stopped, swap.services, swap.parts[0].database) == (journal.SWAPPING, {"Deployment/web": 2}, ["web"], "web_db")
+    assert (swap.state, swap.stopped, swap.services, swap.targets[0].database) == (journal.SWAPPING, {"Deployment/web": 2}, ["web"], "web_db")
     found = notes.read(cluster)
     assert (found.unfinished, found.holders, found.plan and found.plan.server) == (True, {"web-db": "claim-1"}, ["web-db"])
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send the data of a part to standard output, receive it from standard input, or mask it. A clone runs this in the pods at both ends."""
+"""Send the data of a target to standard output, receive it from standard input, or mask it. A clone runs this in the pods at both ends."""
 
 from __future__ import annotations
 

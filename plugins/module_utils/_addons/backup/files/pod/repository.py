@@ -31,7 +31,7 @@ def snapshots(complete: bool = False) -> list[points.Snapshot]:
 def unlock() -> None:
     """Remove the locks of killed jobs. restic alone would respect them for 30 minutes.
 
-    The pods of a part have one host name, and the scheduler runs one of them at a time. A lock with that name thus belongs to a pod that is gone.
+    The pods of a target have one host name, and the scheduler runs one of them at a time. A lock with that name thus belongs to a pod that is gone.
     """
     if locks := restic("list", "locks", "--no-lock").stdout.split():
         read = [restic("cat", "lock", "--no-lock", lock, check=False) for lock in locks]

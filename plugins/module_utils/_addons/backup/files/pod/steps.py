@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Save a part, restore it, or take its fingerprint."""
+"""Save a target, restore it, or take its fingerprint."""
 
 from __future__ import annotations
 

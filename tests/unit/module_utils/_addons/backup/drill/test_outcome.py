@@ -97,7 +97,7 @@ def drilled(*kinds: Server, **declared) -> Outcome:
         data = Data(outcome, "drill", Ticker(lambda _: None), made)
         for number, kind in enumerate(kinds):
             parts = [Measured(BackupTarget(f"{name}{number}", "postgres", declared=declared)) for name in "ab"]
-            outcome.parts += parts
+            outcome.targets += parts
             data.prove(kind, parts)
             data.read_older_backups()
     outcome.judge(OBJECTIVES)
@@ -211,7 +211,7 @@ def test_any_difference_fails_and_changes_the_hash():
         copy = generator.choice([{}, {"orders": Item(generator.randrange(400), "a")}, {"orders": Item(400, "b")}, ROWS | {"x\x1b[2J\n": Item(0, "")}])
         outcome = drilled(Server(copy=copy))
         assert not outcome.passed
-        assert outcome.parts[0].sha256 != Measured(outcome.parts[0].part, fingerprint=ROWS).sha256
+        assert outcome.targets[0].sha256 != Measured(outcome.targets[0].target, fingerprint=ROWS).sha256
         assert all(problem.isprintable() for problem in compared(ROWS, copy))
     assert compared(ROWS, {"orders": Item(100, "b")}) == ["the copy differs from its source: orders has 100 of 400"]
 
