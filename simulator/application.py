@@ -21,8 +21,7 @@ from moto.iam.models import iam_backends
 from moto.moto_server.werkzeug_app import BackendRequest, DomainDispatcherApplication, create_backend_app
 from werkzeug.wrappers import Response
 
-from simulator import actions, answers, buckets, control, faults, messages, models, quick, record
-from simulator.answers import Answer
+from simulator import actions, buckets, control, error_responses, faults, messages, models, quick, record
 from simulator.backend import Backend, World
 from simulator.backends import BACKENDS
 from simulator.clock import Clock, ScaledClock
@@ -30,6 +29,7 @@ from simulator.corrections import region, s3
 from simulator.corrections.sts import USER
 from simulator.deviations import Deviation, known
 from simulator.eks import backend as eks
+from simulator.error_responses import Answer
 from simulator.faults import Fault
 from simulator.permissions import Permissions
 from simulator.repeats import Repeats
@@ -130,7 +130,7 @@ class Simulator:
             if refusal is None:
                 return None, "", "fault"
         elif refusal is None and findings:
-            refusal = answers.invalid(found, "; ".join(f"{member} {problem}".strip() for member, problem in findings))
+            refusal = error_responses.invalid(found, "; ".join(f"{member} {problem}".strip() for member, problem in findings))
         if refusal is not None:
             return refusal, refusal.headers["x-amzn-ErrorType"], "fault" if fault else "simulator"
         if fault and fault.kind == "fails_later":
@@ -140,16 +140,16 @@ class Simulator:
 
     def _refused(self, found: Route) -> Answer | None:
         if not found.service:
-            return answers.unsigned(found)
+            return error_responses.unsigned(found)
         if "EXPIRED" in found.access_key:
-            return answers.expired(found)
+            return error_responses.expired(found)
         if "UNKNOWN" in found.access_key:
-            return answers.unrecognized(found)
+            return error_responses.unrecognized(found)
         if found.region not in self.world.regions | {models.GLOBAL}:
-            return answers.elsewhere(found)
+            return error_responses.elsewhere(found)
         if found.operation is None:
             self._violate("unimplemented", found, [("", "is no operation that botocore's models know")])
-            return answers.not_implemented(found, f"The models of {found.service} have no such operation")
+            return error_responses.not_implemented(found, f"The models of {found.service} have no such operation")
         return None
 
     def _denied(self, found: Route, parameters: dict[str, Any]) -> Answer | None:
@@ -162,7 +162,7 @@ class Simulator:
         reason = limit.refusal(needed) if limit else ""
         if found.service == "s3" and found.name != "CreateBucket":
             reason = reason or buckets.refusal(parameters, needed, account, principal)
-        return answers.denied(found, reason) if reason else None
+        return error_responses.denied(found, reason) if reason else None
 
     def _served(self, found: Route, request: BackendRequest, parameters: dict[str, Any]) -> tuple[Answer, str, str]:
         own = self.backends.get(found.service)
@@ -180,7 +180,7 @@ class Simulator:
         source = "own" if own else "moto"
         if answer is None or (answer.status in (404, 405, 500) and answer.body.lstrip()[:9].lower() == b"<!doctype"):
             self._violate("unimplemented", found, [("", f"is not implemented by {'our backend' if own else 'moto'}")])
-            answer = answers.not_implemented(found, f"The simulator does not implement {found.service} {found.name}")
+            answer = error_responses.not_implemented(found, f"The simulator does not implement {found.service} {found.name}")
             return answer, "NotImplemented", source
         code, findings = messages.answer_findings(found, answer.status, answer.headers, answer.body)
         wrong = [finding for finding in findings if not self._tolerates(found, finding, code)]
@@ -216,7 +216,7 @@ class Simulator:
     def _wrong(self, found: Route, findings: list[Finding]) -> tuple[Answer, str]:
         self._violate("answer", found, findings)
         text = "; ".join(f"{member} {problem}".strip() for member, problem in findings)
-        return answers.error(found, 501, "SimulatorViolation", f"The simulator's answer is not as the model has it: {text}"), "SimulatorViolation"
+        return error_responses.error(found, 501, "SimulatorViolation", f"The simulator's answer is not as the model has it: {text}"), "SimulatorViolation"
 
     def _tolerates(self, found: Route, finding: Finding, code: str) -> bool:
         deviation = known(found.service, found.name, finding[0] if finding[0] != "Error.Code" else code)

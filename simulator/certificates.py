@@ -54,7 +54,7 @@ def read(base: Path) -> Pair | None:
     return Pair(certificate, key) if isinstance(key, Key) and key.public_key() == certificate.public_key() else None
 
 
-def authority(name: str, now: datetime, days: int, key: Key | None = None) -> Pair:
+def create_ca(name: str, now: datetime, days: int, key: Key | None = None) -> Pair:
     """Make a root. Its subject depends on name and key only, so certificates that it signed stay valid when it is renewed."""
     key = key or ec.generate_private_key(ec.SECP256R1())
     public = key.public_key().public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)

@@ -9,9 +9,9 @@ from dataclasses import dataclass, field, fields
 from fnmatch import fnmatchcase
 from typing import Any
 
-from simulator import answers
-from simulator.answers import Answer
+from simulator import error_responses
 from simulator.eks.faults import LATER
+from simulator.error_responses import Answer
 from simulator.routing import Route
 
 # dropped and lost: the connection ends before (dropped) or after (lost) AWS has carried out the call.
@@ -61,17 +61,17 @@ class Fault:
         """Return the fault's answer, or None to drop the connection."""
         match self.kind:
             case "throttled":
-                return answers.throttled(route)
+                return error_responses.throttled(route)
             case "failed":
-                return answers.failed(route, self.status or 500)
+                return error_responses.failed(route, self.status or 500)
             case "error":
-                return answers.error(route, self.status or 400, self.code, self.message or "On demand")
+                return error_responses.error(route, self.status or 400, self.code, self.message or "On demand")
             case "absent":
-                return answers.absent(route, self.code)
+                return error_responses.absent(route, self.code)
             case "expired":
-                return answers.expired(route)
+                return error_responses.expired(route)
             case "unrecognized":
-                return answers.unrecognized(route)
+                return error_responses.unrecognized(route)
         return None
 
 

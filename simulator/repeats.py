@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from simulator.answers import Answer
+from simulator.error_responses import Answer
 from simulator.routing import Route
 
 _TOKEN = re.compile(r"(client(request)?|idempotency)token", re.IGNORECASE)

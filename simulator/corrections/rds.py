@@ -18,8 +18,8 @@ from moto.rds.exceptions import DBInstanceNotFoundError, RDSClientError
 from moto.rds.models import DBInstance
 from moto.rds.responses import RDSResponse
 
-from simulator.corrections import rds_authorities
-from simulator.corrections.rds_authorities import Authorities
+from simulator.corrections import rds_cas
+from simulator.corrections.rds_cas import CertificateAuthorities
 from simulator.corrections.rds_parameters import Parameters
 
 CREATING, LAG, MODIFYING, DELETING = (timedelta(seconds=seconds) for seconds in (420, 5, 120, 180))
@@ -91,7 +91,7 @@ class Instance(DBInstance):
         return [{"DBParameterGroupName": group.name, "ParameterApplyStatus": status} for group in self.db_parameter_groups()]
 
 
-class Rds(Parameters, Authorities, RDSResponse):
+class Rds(Parameters, CertificateAuthorities, RDSResponse):
     @property
     def rds(self) -> Instances:
         return self.state(Instances)
@@ -160,7 +160,7 @@ class Rds(Parameters, Authorities, RDSResponse):
             raise RDSClientError("InvalidParameterCombination", f"Cannot find version {version} for {ask.get('Engine')}")
         ask["EngineVersion"] = VERSIONS.get(version, version)
         self._fits_family(ask.get("DBParameterGroupName"), version)
-        ask.setdefault("CACertificateIdentifier", rds_authorities.DEFAULT)
+        ask.setdefault("CACertificateIdentifier", rds_cas.DEFAULT)
         if ask.get("StorageEncrypted"):
             ask["KmsKeyId"] = self._key_arn(ask.get("KmsKeyId") or "alias/aws/rds")
         instance: Any = self.backend.create_db_instance(ask)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 
-from simulator.answers import Answer
+from simulator.error_responses import Answer
 
 _OWNER_PAYS = b'<RequestPaymentConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><Payer>BucketOwner</Payer></RequestPaymentConfiguration>'
 

@@ -13,8 +13,8 @@ from moto.utilities.aws_headers import gen_amzn_requestid_long
 from simulator.backend import Backend, World
 from simulator.eks import access_keys
 from simulator.eks.errors import EksError
-from simulator.eks.neighbours import Neighbours
 from simulator.eks.operations import OPERATIONS, perform
+from simulator.eks.other_services import OtherServices
 from simulator.eks.state import EksState, Scene
 
 
@@ -39,7 +39,7 @@ class Eks(Backend):
     def scene(self) -> Scene:
         account, region, partition = self.current_account, self.region, self.partition
         caller = access_keys.caller(account, self.access_key, partition)
-        return Scene(self.state(EksState), Neighbours(account, region, partition), self.clock.now(), account, partition, region, caller)
+        return Scene(self.state(EksState), OtherServices(account, region, partition), self.clock.now(), account, partition, region, caller)
 
     def _answer(self, status: int, body: Any, code: str = "") -> tuple[int, dict[str, Any], str]:
         headers: dict[str, Any] = {**self.response_headers, "content-type": "application/json", "status": str(status)}

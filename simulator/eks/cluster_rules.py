@@ -97,7 +97,7 @@ def assumable(scene: Scene, role: str, service: str, name: str, **about: Any) ->
     """Check that a role of this account exists and trusts the service. Roles of other accounts can't be checked."""
     if f"::{scene.account}:" not in role:
         return
-    trusted = scene.neighbours.trusted_by(role)
+    trusted = scene.other_services.trusted_by(role)
     if trusted is None or service not in trusted:
         message = f"Role with arn: {role}, could not be assumed because it does not exist or the trusted entity is not correct"
         raise invalid_parameter(message, clusterName=name, **about)
@@ -110,7 +110,7 @@ def encryption(scene: Scene, configs: list[Json], name: str) -> list[Json]:
             raise invalid_parameter("KeyArn is required", clusterName=name)
         if config.get("resources", ["secrets"]) != ["secrets"]:
             raise invalid_parameter("The only supported resource for encryption is: secrets", clusterName=name)
-        state = scene.neighbours.key_state(key)
+        state = scene.other_services.key_state(key)
         if state != "Enabled":
             why = {None: "does not exist", "Asymmetric": "is not symmetric"}.get(state, f"is {state}")
             raise invalid_parameter(f"The keyArn in encryptionConfig provider is invalid: {key} {why}", clusterName=name)

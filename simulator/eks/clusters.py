@@ -70,7 +70,7 @@ def _network(scene: Scene, parameters: Json, auto: bool) -> Json:
             "controlPlaneEgressMode": asked.get("controlPlaneEgressMode", "AWS_MANAGED"),
         },
         "kubernetesNetworkConfig": {
-            **network.services(kubernetes, scene.neighbours.vpc_cidrs(vpc), name),
+            **network.services(kubernetes, scene.other_services.vpc_cidrs(vpc), name),
             "elasticLoadBalancing": {**(kubernetes.get("elasticLoadBalancing") or {}), "enabled": auto},
         },
     }
@@ -96,11 +96,11 @@ def _made(scene: Scene, cluster: Cluster, when: Any) -> None:
     plane = scene.state.control_plane(cluster.name, scene.region, when)
     vpc = cluster.shown["resourcesVpcConfig"]
     tags = {"Name": f"eks-cluster-sg-{cluster.name}", "aws:eks:cluster-name": cluster.name, f"kubernetes.io/cluster/{cluster.name}": "owned"}
-    vpc["clusterSecurityGroupId"] = scene.neighbours.make_group(f"eks-cluster-sg-{cluster.name}-{new_id()[:8]}", vpc["vpcId"], tags)
+    vpc["clusterSecurityGroupId"] = scene.other_services.make_group(f"eks-cluster-sg-{cluster.name}-{new_id()[:8]}", vpc["vpcId"], tags)
     cluster.shown |= {
         "status": "ACTIVE",
         "endpoint": plane.endpoint,
-        "certificateAuthority": {"data": plane.authority, "active": {"id": new_id(), "activatedBy": "EKS"}},
+        "certificateAuthority": {"data": plane.ca, "active": {"id": new_id(), "activatedBy": "EKS"}},
         "identity": {"oidc": {"issuer": plane.issuer}},
     }
     insights.refreshed(cluster, when)
@@ -136,7 +136,7 @@ def delete_cluster(scene: Scene, parameters: Json) -> Json:
 def _gone(scene: Scene, cluster: Cluster) -> None:
     group = cluster.shown["resourcesVpcConfig"].get("clusterSecurityGroupId")
     if group:
-        scene.neighbours.drop_group(group)
+        scene.other_services.drop_group(group)
     scene.state.clusters.pop(cluster.name, None)
     for key, (parameters, _answer) in list(scene.state.answers.items()):
         if cluster.name in (parameters.get("name"), parameters.get("clusterName")):

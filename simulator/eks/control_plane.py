@@ -14,10 +14,10 @@ from simulator import certificates
 
 @dataclass(frozen=True)
 class ControlPlane:
-    """``authority``: the PEM of the certificate authority, as base64; ``endpoint`` and ``issuer``: URLs without a slash at the end."""
+    """``ca``: the PEM of the certificate authority, as base64; ``endpoint`` and ``issuer``: URLs without a slash at the end."""
 
     endpoint: str
-    authority: str
+    ca: str
     issuer: str
 
 
@@ -26,6 +26,6 @@ def generated(name: str, region: str, now: datetime) -> ControlPlane:
     mark = uuid.uuid4().hex.upper()
     return ControlPlane(
         endpoint=f"https://{mark}.gr7.{region}.eks.amazonaws.com",
-        authority=base64.b64encode(certificates.authority("kubernetes", now, days=3650).pem).decode(),
+        ca=base64.b64encode(certificates.create_ca("kubernetes", now, days=3650).pem).decode(),
         issuer=f"https://oidc.eks.{region}.amazonaws.com/id/{mark}",
     )

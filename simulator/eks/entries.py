@@ -58,7 +58,7 @@ def _principal(scene: Scene, arn: str, kind: str, name: str) -> Principal:
     ours = principal is not None and principal.account == scene.account
     right = principal is not None and (kind == "STANDARD" or (ours and principal.kind == "role"))
     if principal and ours:
-        there = scene.neighbours.trusted_by(arn) is not None if principal.kind == "role" else scene.neighbours.has_user(arn)
+        there = scene.other_services.trusted_by(arn) is not None if principal.kind == "role" else scene.other_services.has_user(arn)
         right = right and there
     if principal is None or not right:
         raise invalid_parameter("The specified principalArn is invalid: invalid principal.", clusterName=name)

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from ipaddress import IPv4Network, ip_network
 
 from simulator.eks.errors import EksError, invalid_parameter
-from simulator.eks.neighbours import Subnet
+from simulator.eks.other_services import Subnet
 from simulator.eks.state import Json, Scene
 
 ANYWHERE = "0.0.0.0/0"
@@ -21,7 +21,7 @@ _GROUPS = 5
 def subnets(scene: Scene, ids: list[str], name: str, **about: str) -> list[Subnet]:
     found = []
     for subnet_id in ids:
-        subnet = scene.neighbours.subnet(subnet_id)
+        subnet = scene.other_services.subnet(subnet_id)
         if subnet is None:
             message = f"The subnet ID '{subnet_id}' does not exist (Service: AmazonEC2; Status Code: 400; Error Code: InvalidSubnetID.NotFound)"
             raise invalid_parameter(message, clusterName=name, **about)
@@ -37,7 +37,7 @@ def of_control_plane(scene: Scene, ids: list[str], name: str) -> list[Subnet]:
         raise invalid_parameter("Subnets specified must belong to the same VPC", clusterName=name)
     bad = [subnet.zone for subnet in found if subnet.zone_id in _UNSUPPORTED_ZONES]
     if bad:
-        valid = [zone for zone, zone_id in scene.neighbours.zones() if zone_id not in _UNSUPPORTED_ZONES]
+        valid = [zone for zone, zone_id in scene.other_services.zones() if zone_id not in _UNSUPPORTED_ZONES]
         message = (
             f"Cannot create cluster '{name}' because EKS does not support creating control plane instances in {bad[0]}, the targeted availability zone. "
             f"Retry cluster creation using control plane subnets that span at least two of these availability zones: {', '.join(valid)}."
@@ -50,7 +50,7 @@ def groups(scene: Scene, ids: list[str], vpc: str, name: str) -> list[str]:
     if len(ids) > _GROUPS:
         raise invalid_parameter(f"You can specify up to {_GROUPS} security groups", clusterName=name)
     for group in ids:
-        of_group = scene.neighbours.vpc_of_group(group)
+        of_group = scene.other_services.vpc_of_group(group)
         if of_group is None:
             message = f"The security group '{group}' does not exist (Service: AmazonEC2; Status Code: 400; Error Code: InvalidGroup.NotFound)"
             raise invalid_parameter(message, clusterName=name)

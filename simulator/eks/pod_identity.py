@@ -24,7 +24,7 @@ def _role(scene: Scene, arn: str, cluster: Cluster) -> str:
     principal = of_iam(arn)
     if principal is None or principal.kind != "role" or principal.account != scene.account:
         raise invalid_parameter(f"The roleArn is invalid: {arn}; it must be an IAM role of the cluster's account", clusterName=cluster.name)
-    trusted = scene.neighbours.trusted_by(arn)
+    trusted = scene.other_services.trusted_by(arn)
     if trusted is None:
         raise invalid_parameter("Role provided in the request does not exist.", clusterName=cluster.name)
     if SERVICE not in trusted:

@@ -14,7 +14,7 @@ from typing import Any
 from simulator.eks.control_plane import ControlPlane, generated
 from simulator.eks.errors import invalid_request, not_found
 from simulator.eks.faults import Faults
-from simulator.eks.neighbours import Neighbours
+from simulator.eks.other_services import OtherServices
 from simulator.eks.timeline import Timeline
 
 Json = dict[str, Any]
@@ -112,7 +112,7 @@ class Cluster:
 
 
 class EksState:
-    """``control_plane`` returns the endpoint, authority and issuer of a new cluster. Set it to attach a real cluster."""
+    """``control_plane`` returns the endpoint, CA and issuer of a new cluster. Set it to attach a real cluster."""
 
     def __init__(self) -> None:
         self.clusters: dict[str, Cluster] = {}
@@ -128,7 +128,7 @@ class Scene:
     """The target, caller and time of a call. ``caller`` is an IAM ARN, or the STS ARN of an assumed role."""
 
     state: EksState
-    neighbours: Neighbours
+    other_services: OtherServices
     now: datetime
     account: str
     partition: str

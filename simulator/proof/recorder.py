@@ -25,13 +25,13 @@ from moto.moto_server.werkzeug_app import BackendRequest
 from werkzeug.wrappers import Response
 
 from simulator import messages, record
-from simulator.answers import Answer
 from simulator.application import read_body
+from simulator.error_responses import Answer
 from simulator.proof.exchanges import Exchange, Recording
 from simulator.routing import route
 from simulator.server import serving
 from simulator.world import hosts, proxy
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.destinations import TRUSTSTORE, Destination
 from simulator.world.machine_proxy import credentials, proxy_of
 from simulator.world.relay import Loop
@@ -128,8 +128,8 @@ def recording(folder: Path) -> Iterator[tuple[Recorder, dict[str, str]]]:
     environment = getproxies_environment()
     recorder = Recorder(environment, ssl.create_default_context(cafile=os.environ.get("AWS_CA_BUNDLE")))
     with ExitStack() as stack:
-        authority = Authority(folder)
+        ca = CertificateAuthority(folder)
         port = int(stack.enter_context(serving(recorder)).rpartition(":")[2])
         loop = stack.enter_context(Loop())
-        between = proxy.Proxy(_Api(("127.0.0.1", port)), authority, environment)
-        yield recorder, proxy.variables(stack.enter_context(loop.serving(between, "127.0.0.1", 0)), authority.trust_file)
+        between = proxy.Proxy(_Api(("127.0.0.1", port)), ca, environment)
+        yield recorder, proxy.variables(stack.enter_context(loop.serving(between, "127.0.0.1", 0)), ca.trust_file)

@@ -10,7 +10,7 @@ from typing import Protocol
 from simulator.world import hosts
 from simulator.world.names import Names
 
-TRUSTSTORE = "truststore.pki.rds.amazonaws.com"  # where RDS publishes its authorities
+TRUSTSTORE = "truststore.pki.rds.amazonaws.com"  # where RDS publishes its CAs
 _HTTPS, _HTTP = 443, 80
 
 

@@ -30,10 +30,13 @@ class Held:
 
 
 class Adopted:
-    """``kubeconfig``: an administrator's; the file may appear later, but before a cluster is created. ``door``: replaces the real cluster's endpoint."""
+    """``kubeconfig``: an administrator's; the file may appear later, but before a cluster is created.
 
-    def __init__(self, simulator: Simulator, kubeconfig: Path, door: str = "") -> None:
-        self._simulator, self.kubeconfig, self.door = simulator, kubeconfig, door
+    ``public_endpoint``: replaces the real cluster's endpoint.
+    """
+
+    def __init__(self, simulator: Simulator, kubeconfig: Path, public_endpoint: str = "") -> None:
+        self._simulator, self.kubeconfig, self.public_endpoint = simulator, kubeconfig, public_endpoint
         self._held: Held | None = None
         self._endpoint = ""
 
@@ -64,9 +67,9 @@ class Adopted:
         made_up = generated(held.name, held.region, now)
         if self.held and self._held != held:
             return made_up
-        endpoint, authority = cluster_of(self.kubeconfig)
-        self._held, self._endpoint = held, self.door or endpoint
-        return ControlPlane(self._endpoint, authority, made_up.issuer)
+        endpoint, ca = cluster_of(self.kubeconfig)
+        self._held, self._endpoint = held, self.public_endpoint or endpoint
+        return ControlPlane(self._endpoint, ca, made_up.issuer)
 
 
 class RealEks(Eks):
@@ -89,11 +92,11 @@ def backend(adopted: Adopted) -> type[Backend]:
 
 
 def cluster_of(kubeconfig: Path) -> tuple[str, str]:
-    """Endpoint and authority (base64 of PEM) of the current context."""
+    """Endpoint and CA (base64 of PEM) of the current context."""
     document = yaml.safe_load(kubeconfig.read_text())
     context = next(each["context"] for each in document["contexts"] if each["name"] == document["current-context"])
     cluster = next(each["cluster"] for each in document["clusters"] if each["name"] == context["cluster"])
-    authority = cluster.get("certificate-authority-data")
-    if not authority and "certificate-authority" in cluster:
-        authority = base64.b64encode((kubeconfig.parent / cluster["certificate-authority"]).read_bytes()).decode()
-    return str(cluster["server"]).rstrip("/"), str(authority or "")
+    ca = cluster.get("certificate-authority-data")
+    if not ca and "certificate-authority" in cluster:
+        ca = base64.b64encode((kubeconfig.parent / cluster["certificate-authority"]).read_bytes()).decode()
+    return str(cluster["server"]).rstrip("/"), str(ca or "")

@@ -9,7 +9,7 @@ import ssl
 from dataclasses import dataclass, field
 from weakref import WeakKeyDictionary
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.destinations import Destinations, NowhereError
 from simulator.world.relay import Traffic, connect, pump
 
@@ -21,7 +21,7 @@ class Gate:
     """Serves AWS's host names only. It never forwards to the real network."""
 
     destinations: Destinations
-    authority: Authority
+    ca: CertificateAuthority
     address: str
     traffic: Traffic = field(default_factory=Traffic)
     _asked: WeakKeyDictionary[object, str] = field(default_factory=WeakKeyDictionary)
@@ -29,14 +29,14 @@ class Gate:
     def context(self) -> ssl.SSLContext:
         """Return the listener's TLS context."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(*self.authority.files(self.address))
+        context.load_cert_chain(*self.ca.files(self.address))
         context.sni_callback = self._chosen
         return context
 
     def _chosen(self, connection: ssl.SSLObject, name: str | None, _context: ssl.SSLContext) -> None:
         if name:
             self._asked[connection] = name
-            connection.context = self.authority.context(name)
+            connection.context = self.ca.context(name)
 
     async def __call__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         name = self._asked.get(writer.get_extra_info("ssl_object"), "")

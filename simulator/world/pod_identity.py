@@ -29,12 +29,12 @@ from simulator.world.threads import Server, looking
 
 _CREDENTIALS, _MUTATE = "/v1/credentials", "/mutate"
 _VOLUME, _FOLDER = "simulated-pod-identity", "/var/run/secrets/simulated.pods.eks.amazonaws.com"
-_AUTHORITY = "simulator.slipway.platform/authority"
+_CA = "simulator.slipway.platform/authority"
 
 
 class PodIdentity:
-    def __init__(self, simulator: Simulator, adopted: Adopted, authority: Path, report: Callable[[str], None]) -> None:
-        self._simulator, self._adopted, self._authority, self._report = simulator, adopted, authority.read_text(), report
+    def __init__(self, simulator: Simulator, adopted: Adopted, ca: Path, report: Callable[[str], None]) -> None:
+        self._simulator, self._adopted, self._ca, self._report = simulator, adopted, ca.read_text(), report
         self.url, self._registered = "", False
 
     @contextmanager
@@ -52,7 +52,7 @@ class PodIdentity:
                 return
         webhook = {
             "name": "pod-identity.simulator.slipway.platform",
-            "clientConfig": {"url": self.url + _MUTATE, "caBundle": base64.b64encode(self._authority.encode()).decode()},
+            "clientConfig": {"url": self.url + _MUTATE, "caBundle": base64.b64encode(self._ca.encode()).decode()},
             "rules": [{"operations": ["CREATE"], "apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"]}],
             "namespaceSelector": {"matchExpressions": [{"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": ["kube-system"]}]},
             "admissionReviewVersions": ["v1"],
@@ -75,9 +75,9 @@ class PodIdentity:
             env |= {URL: self.url + _CREDENTIALS, "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE": f"{_FOLDER}/token"}
             env |= dict.fromkeys(("SSL_CERT_FILE", "AWS_CA_BUNDLE"), f"{_FOLDER}/ca.crt")
             token = {"serviceAccountToken": {"audience": "pods.eks.amazonaws.com", "expirationSeconds": 86400, "path": "token"}}
-            authority = {"downwardAPI": {"items": [{"path": "ca.crt", "fieldRef": {"fieldPath": f"metadata.annotations['{_AUTHORITY}']"}}]}}
-            spec["volumes"] = [*_without(spec.get("volumes"), {_VOLUME}), {"name": _VOLUME, "projected": {"sources": [token, authority]}}]
-            pod["metadata"].setdefault("annotations", {})[_AUTHORITY] = self._authority
+            ca = {"downwardAPI": {"items": [{"path": "ca.crt", "fieldRef": {"fieldPath": f"metadata.annotations['{_CA}']"}}]}}
+            spec["volumes"] = [*_without(spec.get("volumes"), {_VOLUME}), {"name": _VOLUME, "projected": {"sources": [token, ca]}}]
+            pod["metadata"].setdefault("annotations", {})[_CA] = self._ca
         for _, each in containers:
             each["env"] = [*_without(each.get("env"), set(env)), *({"name": name, "value": value} for name, value in env.items())]
             each["volumeMounts"] = _without(each.get("volumeMounts"), {_VOLUME}) + [{"name": _VOLUME, "mountPath": _FOLDER, "readOnly": True}] * informed

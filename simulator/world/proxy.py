@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import cast
 from urllib.parse import SplitResult, urlsplit
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.destinations import Destination, Finder, NowhereError
 from simulator.world.machine_proxy import credentials, proxy_of
 from simulator.world.relay import Stream, Traffic, connect, pump
@@ -38,7 +38,7 @@ class Proxy:
     """``environment``: the proxies of the real network, as urllib.request.getproxies_environment() gives them."""
 
     destinations: Finder
-    authority: Authority
+    ca: CertificateAuthority
     environment: Mapping[str, str] = field(default_factory=dict)
     traffic: Traffic = field(default_factory=Traffic)
 
@@ -76,7 +76,7 @@ class Proxy:
     async def _tunnel(self, client: Stream, destination: Destination, host: str) -> None:
         server = await self._reached(destination, "https")
         try:
-            context = await asyncio.to_thread(self.authority.context, host) if destination.ends_tls else None
+            context = await asyncio.to_thread(self.ca.context, host) if destination.ends_tls else None
             if context:
                 cast(asyncio.Transport, client[1].transport).pause_reading()  # the client's next bytes are TLS: don't read them before start_tls
             client[1].write(b"HTTP/1.1 200 Connection established\r\n\r\n")

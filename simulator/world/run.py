@@ -23,10 +23,9 @@ from simulator.world import container_logs, credentials, database, dns, ecr, eks
 from simulator.world.addons import Addons
 from simulator.world.alb.controller import Surroundings
 from simulator.world.alb.keeper import Keeper
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.control import Control, Reports
 from simulator.world.destinations import Destinations
-from simulator.world.door import Door
 from simulator.world.external_secrets import ExternalSecrets
 from simulator.world.gate import Gate
 from simulator.world.images import Images
@@ -36,6 +35,7 @@ from simulator.world.parts import Parts
 from simulator.world.places import Places
 from simulator.world.pod_identity import PodIdentity
 from simulator.world.postgres.instances import Databases
+from simulator.world.public_endpoint import PublicEndpoint
 from simulator.world.reconciler import Reconciler
 from simulator.world.relay import Loop, Traffic
 from simulator.world.repositories import Repositories
@@ -51,7 +51,8 @@ _TAKEN = (errno.EADDRINUSE, errno.EACCES)
 class State:
     """The content of state.json. ``environment``: the variables for a run against this AWS; none of them is secret.
 
-    ``ports``: by server name. The proxy, the simulator and the door listen on 127.0.0.1, all others on ``address``. ``webhook_file``: for kind_token_webhook.
+    ``ports``: by server name. The proxy, the simulator and the public endpoint listen on 127.0.0.1, all others on ``address``.
+    ``webhook_file``: for kind_token_webhook.
     """
 
     ready: bool
@@ -75,11 +76,11 @@ class _World:
         self.file = folder / "state.json"
         self.before = _last_ports(self.file)
         self.ports: dict[str, int] = {}
-        self.authority = Authority(folder / "tls")
+        self.ca = CertificateAuthority(folder / "tls")
         self.places, self.traffic, self.reports = Places(settings.places), Traffic(), Reports()
         self.parts = Parts()
         self.parts.add(lambda: standing.parts(simulator, settings))
-        self.control = Control(simulator, self.places, self.traffic, self.reports, self.parts, self.authority.ca_file)
+        self.control = Control(simulator, self.places, self.traffic, self.reports, self.parts, self.ca.ca_file)
         self.names = Names(simulator, self.places, settings.address)
         self.credentials_file, self.webhook_file = folder / "credentials", folder / "token-webhook.yaml"
         self.keys = credentials.ensure(self.credentials_file)
@@ -106,9 +107,9 @@ class _World:
         url = self.listen("simulator", lambda port: serving(self.control.plain, port))
         behind = (_LOCAL, _port(self.stack.enter_context(serving(self.control.behind_tls))))
         destinations = Destinations(self.names, behind, self._registry())
-        between = proxy.Proxy(destinations, self.authority, getproxies_environment(), self.traffic)
+        between = proxy.Proxy(destinations, self.ca, getproxies_environment(), self.traffic)
         self.listen("proxy", lambda port: self.loop.serving(between, _LOCAL, port))
-        gate = Gate(destinations, self.authority, self.settings.address, self.traffic)
+        gate = Gate(destinations, self.ca, self.settings.address, self.traffic)
         self.listen("gate", lambda port: self.loop.serving(gate, self.settings.address, port, ssl=gate.context()))
         names = dns.Server(self.names, dns.machine_resolvers(), self.reports)
         self.listen("dns", lambda port: self._dns(names, port))
@@ -124,14 +125,14 @@ class _World:
         images = Images(upstream, self.folder / "images.json", lambda: self.simulator.world.clock.now())
         self.simulator.backends["ecr"] = ecr.backend(images)
         repositories = Repositories(self.simulator)
-        nodes, context = registry.Front(repositories, images, anonymous=True, others=given.images), self.authority.context(given.address)
+        nodes, context = registry.Front(repositories, images, anonymous=True, others=given.images), self.ca.context(given.address)
         self.listen("pull", lambda port: registry.serving(nodes, given.address, port, context))
         return _LOCAL, self.stack.enter_context(registry.serving(registry.Front(repositories, images)))
 
     def _databases(self) -> None:
         if not self.settings.databases:
             return
-        found = Databases(self.folder / "databases", self.settings.address, self.authority, self.places, self.reports)
+        found = Databases(self.folder / "databases", self.settings.address, self.ca, self.places, self.reports)
         self.simulator.backends["rds"] = database.backend(self.stack.enter_context(found))
         self.parts.add(found.parts)
 
@@ -143,16 +144,16 @@ class _World:
         self.simulator.backends["eks"] = eks.backend(adopted)
         self.simulator.backends["logs"] = container_logs.backend(adopted)
         if self.settings.outside:
-            door = Door(self.simulator, adopted, self.settings.outside, self.reports)
-            port = self.listen("door", lambda port: self.loop.serving(door, _LOCAL, port))
-            adopted.door = f"https://{_LOCAL}:{port}"
+            public_endpoint = PublicEndpoint(self.simulator, adopted, self.settings.outside, self.reports)
+            port = self.listen("door", lambda port: self.loop.serving(public_endpoint, _LOCAL, port))
+            adopted.public_endpoint = f"https://{_LOCAL}:{port}"
         asked = webhook.Authenticator(self.simulator, adopted, lambda: datetime.now(UTC), self.keys, {f"http://{_LOCAL}:{self.ports['simulator']}"})
-        context = self.authority.context(self.settings.address)
+        context = self.ca.context(self.settings.address)
         port = self.listen("webhook", lambda port: webhook.serving(asked, self.settings.address, port, context))
-        webhook.write_kubeconfig(self.webhook_file, f"https://{self.settings.address}:{port}{webhook.PATH}", self.authority.ca_file)
+        webhook.write_kubeconfig(self.webhook_file, f"https://{self.settings.address}:{port}{webhook.PATH}", self.ca.ca_file)
         self.stack.enter_context(Reconciler(self.simulator, adopted, self.reports).running())
         if self.settings.pod_identity:
-            identity = PodIdentity(self.simulator, adopted, self.authority.ca_file, self.reports)
+            identity = PodIdentity(self.simulator, adopted, self.ca.ca_file, self.reports)
             self.listen("identity", lambda port: identity.serving(self.settings.address, port, context))
         if self.settings.growing:
             self.stack.enter_context(Nodes(self.simulator, adopted, self.reports).running())
@@ -171,7 +172,7 @@ class _World:
     def _balancers(self, adopted: eks.Adopted) -> Keeper:
         given = self.settings
         program = Path(given.traefik) if given.traefik else Path(sys.executable).parent / "traefik"
-        around = Surroundings(self.places, self.authority.files, self.folder / "balancers", program, self.simulator.world.clock, given.address)
+        around = Surroundings(self.places, self.ca.files, self.folder / "balancers", program, self.simulator.world.clock, given.address)
         return Keeper(self.simulator, adopted, around, Path(given.gateway_api) if given.gateway_api else None, self.reports)
 
     @contextmanager
@@ -181,19 +182,19 @@ class _World:
             yield found
 
     def _state(self, url: str) -> State:
-        files = {name: self.authority.files(*hosts) for name, hosts in self.settings.certificates.items()}
+        files = {name: self.ca.files(*hosts) for name, hosts in self.settings.certificates.items()}
         return State(
             ready=True,
             pid=os.getpid(),
             url=url,
             address=self.settings.address,
             ports=self.ports,
-            ca_file=str(self.authority.ca_file),
-            trust_file=str(self.authority.trust_file),
+            ca_file=str(self.ca.ca_file),
+            trust_file=str(self.ca.trust_file),
             credentials_file=str(self.credentials_file),
             webhook_file=str(self.webhook_file) if self.settings.kubeconfig else "",
             certificates={name: {"certificate": str(certificate), "key": str(key)} for name, (certificate, key) in files.items()},
-            environment=_environment(self.ports["proxy"], self.authority.trust_file, self.credentials_file),
+            environment=_environment(self.ports["proxy"], self.ca.trust_file, self.credentials_file),
         )
 
 

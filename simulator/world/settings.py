@@ -25,7 +25,7 @@ class SettingsError(Exception):
 
 @dataclass(frozen=True)
 class Settings:
-    """``address``: this machine's address in the network of pods and nodes; all but the simulator, the proxy and the door listen there.
+    """``address``: this machine's address in the network of pods and nodes; all but the simulator, the proxy and the public endpoint listen there.
 
     ``ports``: by name (PORTS); 0 or no entry means the previous port if it is free, else any. ``registry``: the URL of an OCI registry;
     ``registry_auth_file``: in the format of Docker's config.json. ``kubeconfig``: an administrator's, for the real cluster. ``places``: by name or pattern.

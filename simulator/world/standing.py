@@ -15,7 +15,7 @@ from simulator.world.settings import Settings
 _ALWAYS = (
     Component("AWS's APIs", STAND_IN, "served by this machine; requests and responses are checked against botocore's service models"),
     Component("Route 53", REAL, "a name server that answers from the records; registrars and delegation are not simulated"),
-    Component("ACM", STAND_IN, "issues a certificate once its validation records are in Route 53; the served certificate comes from a local authority"),
+    Component("ACM", STAND_IN, "issues a certificate once its validation records are in Route 53; the served certificate comes from a local CA"),
     Component("IAM policies", NOT_RUN, "stored, but evaluated only for pods, buckets, the tags of load balancers, and other accounts at ECR"),
     Component("KMS", STAND_IN, "keys exist and have policies; nothing is encrypted with them"),
     Component("CloudWatch Logs", NOT_RUN, "log groups exist; they store no logs"),

@@ -76,9 +76,9 @@ def serving(authenticator: Authenticator, address: str, port: int, context: ssl.
         yield number
 
 
-def write_kubeconfig(file: Path, url: str, authority: Path) -> None:
+def write_kubeconfig(file: Path, url: str, ca: Path) -> None:
     """Write the kubeconfig with which the API server reaches the webhook (its option authentication-token-webhook-config-file)."""
-    data = base64.b64encode(authority.read_bytes()).decode()
+    data = base64.b64encode(ca.read_bytes()).decode()
     document = {
         "apiVersion": "v1",
         "kind": "Config",

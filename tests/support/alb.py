@@ -25,7 +25,7 @@ from support.serving import Handler, serving
 from simulator.world.alb import definitions
 from simulator.world.alb.controller import Controller, Surroundings
 from simulator.world.alb.elb import Elb
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.cluster import Cluster
 from simulator.world.eks import Held
 from simulator.world.places import Places
@@ -50,7 +50,7 @@ class Scene:
         for name, document in variable("eks", "__eks_inline_policies")["auto"].items():
             iam.put_role_policy(RoleName="cluster", PolicyName=name, PolicyDocument=json.dumps(document))
         self.zone = aws.client("route53").create_hosted_zone(Name="example.com", CallerReference="x")["HostedZone"]["Id"].rpartition("/")[2]
-        self.authority, self.names = Authority(folder / "tls"), Places()
+        self.authority, self.names = CertificateAuthority(folder / "tls"), Places()
         around = Surroundings(self.names, self.authority.files, folder / "balancers", packaged("traefik"), aws.clock, seconds=aws.clock.monotonic)
         self.controller = Controller(Cluster(self.kubeconfig), Elb(aws.simulator, Held(aws.account_id, aws.region, "prod")), around)
         self._cluster()

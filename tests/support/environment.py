@@ -26,7 +26,7 @@ from simulator.rehearsal import role
 from simulator.world import cluster
 from simulator.world.alb.controller import Controller, Surroundings
 from simulator.world.alb.elb import Elb
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.eks import Held
 from simulator.world.places import Places
 
@@ -51,13 +51,13 @@ class Environment:
         self._people()
         define(kube)
         kube.define(*SNAPSHOT_CLASS)
-        around = Surroundings(Places(), Authority(folder / "tls").files, folder / "balancers", packaged("traefik"), aws.clock)
+        around = Surroundings(Places(), CertificateAuthority(folder / "tls").files, folder / "balancers", packaged("traefik"), aws.clock)
         held = Held(aws.account_id, aws.region, "slipway-prod" if name == "prod" else "slipway-nonprod")
         self.controller = Controller(cluster.Cluster(kube.kubeconfig(folder)), Elb(aws.simulator, held), around)
 
     def _plane(self, name: str, region: str, now: Any) -> ControlPlane:
         made_up = generated(name, region, now)
-        return ControlPlane(self.kube.url, made_up.authority, made_up.issuer)
+        return ControlPlane(self.kube.url, made_up.ca, made_up.issuer)
 
     def _people(self) -> None:
         """Whom the account has before anybody runs anything."""

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.parts import REAL, Component
 from simulator.world.places import Place, Places
 from simulator.world.postgres import addresses, configuration, programs
@@ -75,8 +75,8 @@ class Instance:
 class Databases:
     """All instances. ``folder``: holds their data, also for backups; ``address``: they listen there or beside it. Leaving ``with`` stops them."""
 
-    def __init__(self, folder: Path, address: str, authority: Authority, places: Places, report: Callable[[str], None]) -> None:
-        self._folder, self._address, self._authority, self._places, self._report = folder, address, authority, places, report
+    def __init__(self, folder: Path, address: str, ca: CertificateAuthority, places: Places, report: Callable[[str], None]) -> None:
+        self._folder, self._address, self._ca, self._places, self._report = folder, address, ca, places, report
         self._instances: dict[Name, Instance] = {}
         self.pool: Callable[[str], ThreadPoolExecutor] = lambda name: ThreadPoolExecutor(1, thread_name_prefix=name)
         self._lock, self._ended = threading.Lock(), threading.Event()
@@ -212,7 +212,7 @@ class Databases:
         self._start(instance)
 
     def _certify(self, instance: Instance) -> None:
-        certificate, key = self._authority.files(instance.facts.host)
+        certificate, key = self._ca.files(instance.facts.host)
         instance.server.put("server.crt", certificate.read_bytes())
         instance.server.put("server.key", key.read_bytes())
 

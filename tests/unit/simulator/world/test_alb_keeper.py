@@ -17,7 +17,7 @@ from support.packages import packaged
 
 from simulator.world.alb.controller import Surroundings
 from simulator.world.alb.keeper import Keeper
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.eks import Adopted, backend
 from simulator.world.places import Places
 
@@ -37,7 +37,7 @@ class Scene:
         own = kube_api.definition("gateway.networking.k8s.io", "Gateway", "gateways", namespaced=True)
         (folder / "crds").mkdir()
         (folder / "crds" / "gateways.yaml").write_text(yaml.safe_dump_all([own, {"kind": "ValidatingAdmissionPolicy"}]))
-        around = Surroundings(Places(), Authority(folder / "tls").files, folder / "balancers", packaged("traefik"), simulated.clock)
+        around = Surroundings(Places(), CertificateAuthority(folder / "tls").files, folder / "balancers", packaged("traefik"), simulated.clock)
         self.keeper = Keeper(simulated.simulator, adopted, around, folder / "crds", self.reports.append)
 
     def look(self) -> set[str]:

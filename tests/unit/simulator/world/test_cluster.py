@@ -19,7 +19,7 @@ from support import kube_api, pki
 from support.kube_api import Fault, KubeApi
 from support.serving import Handler, silent_port
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.cluster import DEPLOYMENT, NAMESPACE, Cluster, ConflictError, Kind, NotFoundError
 from simulator.world.errors import WorldError
 from simulator.world.threads import Server
@@ -170,7 +170,7 @@ def test_a_kubeconfig_that_cannot_be_used_is_named(tmp_path: Path, content: str 
 def test_an_administrator_with_a_certificate(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """As kind's kubeconfig has them: the files are data. The machine's proxy is not asked for a cluster of this machine."""
     dates = {"begins": datetime.now(UTC) - pki.DAY, "ends": datetime.now(UTC) + pki.DAY}
-    authority = Authority(tmp_path / "tls")
+    authority = CertificateAuthority(tmp_path / "tls")
     clients = pki.authority("Clients", **dates)
     admin = pki.issue("admin", clients, purposes=[ExtendedKeyUsageOID.CLIENT_AUTH], **dates)
     context = authority.context("127.0.0.1")

@@ -21,7 +21,7 @@ from support import aws as simulated
 from support.aws import Aws
 from support.eks import refused
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.database import backend
 from simulator.world.parts import REAL
 from simulator.world.places import Places
@@ -47,7 +47,7 @@ def _held(worker: ThreadPoolExecutor, until: threading.Event) -> ThreadPoolExecu
 class Region:
     """An account with RDS, and psql at its databases."""
 
-    def __init__(self, aws: Aws, databases: Databases, authority: Authority, places: Places, reports: list[str]) -> None:
+    def __init__(self, aws: Aws, databases: Databases, authority: CertificateAuthority, places: Places, reports: list[str]) -> None:
         self.aws, self.databases, self.authority, self.places, self.reports = aws, databases, authority, places, reports
         self.rds = aws.client("rds")
         self.port = free_port()
@@ -97,7 +97,7 @@ class Region:
 @pytest.fixture
 def region(tmp_path: Path) -> Iterator[Region]:
     reports: list[str] = []
-    places, authority = Places(), Authority(tmp_path / "tls")
+    places, authority = Places(), CertificateAuthority(tmp_path / "tls")
     with Databases(tmp_path / "databases", "127.0.0.1", authority, places, reports.append) as databases, simulated.running() as aws:
         aws.simulator.backends["rds"] = backend(databases)
         yield Region(aws, databases, authority, places, reports)

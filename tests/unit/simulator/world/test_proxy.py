@@ -20,7 +20,7 @@ from botocore.config import Config
 from support import pki, web
 from support.world import World, running
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 
 
 @pytest.fixture
@@ -258,5 +258,5 @@ def test_the_trust_file_has_the_machine_s_roots_too(world: World, tmp_path: Path
         (tmp_path / "roots" / f"0000000{number}.0").write_bytes(root.pem)
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "none"))
     monkeypatch.setenv("SSL_CERT_DIR", str(tmp_path / "roots"))
-    found = ssl.create_default_context(cafile=str(Authority(tmp_path / "tls").trust_file)).get_ca_certs()
+    found = ssl.create_default_context(cafile=str(CertificateAuthority(tmp_path / "tls").trust_file)).get_ca_certs()
     assert len(found) == 3

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.ps
 from support import postgres
 from support.dumps import Machine, Shop
 
-from simulator.world.authority import Authority
+from simulator.world.ca import CertificateAuthority
 from simulator.world.postgres import configuration
 from simulator.world.postgres.server import Server
 
@@ -47,7 +47,7 @@ def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     with postgres.unpacked(17) as programs:
-        server, authority = Server(programs, folder / "server", "127.0.0.1", port), Authority(folder / "ca")
+        server, authority = Server(programs, folder / "server", "127.0.0.1", port), CertificateAuthority(folder / "ca")
         server.make()
         for name, file in zip(("server.crt", "server.key"), authority.files("127.0.0.1"), strict=True):
             server.put(name, file.read_bytes())

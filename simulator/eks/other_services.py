@@ -22,7 +22,7 @@ class Subnet:
     zone_id: str
 
 
-class Neighbours:
+class OtherServices:
     """Lookups in moto's backends. A lookup returns None for a resource that does not exist."""
 
     def __init__(self, account: str, region: str, partition: str) -> None:

@@ -19,7 +19,7 @@ from simulator.world.relay import connect, pump
 
 
 @dataclass(frozen=True)
-class Door:
+class PublicEndpoint:
     """Relays allowed connections to the cluster. ``outside``: this machine's address as AWS sees it."""
 
     simulator: Simulator

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """RDS's certificate authorities, which sign the certificates of instances (DescribeCertificates; RDS User Guide, "Certificate authorities").
 
-On AWS each region has its own authorities with these names, created within a few days of the date used here.
+On AWS each region has its own CAs with these names, created within a few days of the date used here.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _MADE = datetime(2021, 5, 25, tzinfo=UTC)
 _YEARS = {DEFAULT: 40, "rds-ca-rsa4096-g1": 100, "rds-ca-ecc384-g1": 100}
 
 
-class Authorities(Backend):
+class CertificateAuthorities(Backend):
     def describe_certificates(self) -> ActionResult:
         asked = self._get_param("CertificateIdentifier")
         if asked and asked not in _YEARS:

@@ -16,7 +16,7 @@ from simulator import certificates, files
 _DAYS, _SERVER_DAYS = 365, 90
 
 
-class Authority:
+class CertificateAuthority:
     """A certificate authority stored in ``folder``; reusing the folder reuses it. ``now``: aware, UTC; real time, because clients use real time.
 
     ``ca_file``: its certificate alone. ``trust_file``: that certificate and the machine's roots, for clients that also use the real network. It can sign for
@@ -52,17 +52,17 @@ class Authority:
         return base.with_suffix(".crt"), base.with_suffix(".key")
 
     def _ensure(self) -> certificates.Pair:
-        """Read, create or renew the authority. A renewal keeps the key, so that clients still trust it."""
+        """Read, create or renew the CA. A renewal keeps the key, so that clients still trust it."""
         self._folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         found = certificates.read(self._folder / "ca")
         if found is None or found.is_due(self._now()):
-            found = certificates.authority("Slipway simulated AWS", self._now(), _DAYS, found.key if found else None)
+            found = certificates.create_ca("Slipway simulated AWS", self._now(), _DAYS, found.key if found else None)
             found.write(self._folder / "ca")
         return found
 
 
 def machine_roots() -> bytes:
-    """Return the authorities that this machine trusts (SSL_CERT_FILE and SSL_CERT_DIR included), in PEM."""
+    """Return the CAs that this machine trusts (SSL_CERT_FILE and SSL_CERT_DIR included), in PEM."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
         return Path(paths.cafile).read_bytes().rstrip() + b"\n"
