@@ -102,7 +102,7 @@ class CallbackModule(CallbackBase):
         module = result.task.resolved_action or result.task.action
         self._audited |= module == _AUDIT
         if is_telling(module):
-            self._telling.hear(module, result.result)
+            self._telling.record(module, result.result)
         if result.is_changed() and module not in BOOKKEEPING:
             self._end(result, Outcome.PLANNED if result.task.check_mode else Outcome.CHANGED, self._items(result, "changed"))
         else:
@@ -112,7 +112,7 @@ class CallbackModule(CallbackBase):
         if WAITS in result.task.vars:
             self._waits = True
             return
-        self._telling.hear_failure(result.task.resolved_action or result.task.action, result.result)
+        self._telling.record_failure(result.task.resolved_action or result.task.action, result.result)
         self._end(result, Outcome.HANDLED if ignore_errors else Outcome.FAILED, self._items(result, "failed"), cause(result.result))
 
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:

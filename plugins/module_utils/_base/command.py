@@ -95,7 +95,7 @@ def run(
         variables["PATH"] = search_path(variables.get("PATH"))
     with log.open("a", encoding="utf-8", buffering=1) if log else nullcontext() as sink:
 
-        def hear(line: str) -> None:
+        def forward(line: str) -> None:
             line = _without_logins(line)
             errors.append(line.rstrip())
             if sink:
@@ -104,7 +104,7 @@ def run(
                 on_line(line.rstrip())
 
         with _started(argv, stdin, variables, cwd) as process, _killed_after(process, deadline) as expired:
-            listener = threading.Thread(target=_each_line, args=(process.stderr, hear))
+            listener = threading.Thread(target=_each_line, args=(process.stderr, forward))
             listener.start()
             _each_line(process.stdout, output.append, sink)
             status = process.wait()

@@ -53,7 +53,7 @@ def _gaps(images: Sequence[Image]) -> list[str]:
 
 def _findings(images: Sequence[Image]) -> list[str]:
     found = sorted(((finding, image) for image in images for finding in image.findings), key=lambda pair: (pair[0].urgency, pair[1].image))
-    shown = [(finding, image) for at, (finding, image) in enumerate(found) if at < _SHOWN or finding.exploited or (image.service and finding.mendable)]
+    shown = [(finding, image) for at, (finding, image) in enumerate(found) if at < _SHOWN or finding.exploited or (image.service and finding.needs_fix)]
     head = ("VULNERABILITY", "EXPLOITED", "CHANCE", "SEVERITY", "IMAGE", "PACKAGE", "FIXED IN", "WHERE")
     told = table.lines(head, [_row(finding, image) for finding, image in shown], right=[2])
     told += [f"{len(found) - len(shown)} less urgent findings are only in the reports"] if len(shown) < len(found) else []
@@ -93,7 +93,7 @@ def sarif(images: Sequence[Image], version: str, sample: bool = False) -> dict[s
             rules.setdefault(each.id, rule | {"properties": {"tags": ["security"], **score}})
             remedy = f"It is fixed in {each.fixed}." if each.fixed else "It has no fix."
             text = f"{each.package} {each.version} in {image.image} has {each.id} ({each.severity}{', known exploited' if each.exploited else ''}). {remedy}"
-            results.append(_result(each.id, "error" if each.mendable else "warning", text, image, each))
+            results.append(_result(each.id, "error" if each.needs_fix else "warning", text, image, each))
         if image.verdict == UNKNOWN:
             rules[UNKNOWN] = _rule(UNKNOWN, "The scan of an image is incomplete", _HIDDEN, _AGAIN)
             results.append(_result(UNKNOWN, "warning", f"{image.image}: {image.reason}", image, None))

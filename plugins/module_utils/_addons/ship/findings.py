@@ -38,4 +38,4 @@ def _placed_findings(report: Path, digests: Collection[str]) -> list[Finding]:
     images = [image for image in saved["images"] if image["digest"] in digests]
     findings = [Finding(**fields) for image in images for fields in image["findings"]]
     distinct = {(finding.id, finding.purl, finding.file): finding for finding in findings if finding.file}
-    return sorted(distinct.values(), key=lambda finding: (not finding.mendable, finding.urgency))
+    return sorted(distinct.values(), key=lambda finding: (not finding.needs_fix, finding.urgency))

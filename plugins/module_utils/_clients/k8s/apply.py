@@ -19,10 +19,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
     disruption,
     labels,
     migrations,
-    neighbours,
     node_ports,
     parts,
     ready,
+    unchanged,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Applied, Client
@@ -75,7 +75,7 @@ class Outcome:
 @dataclass(frozen=True)
 class Result:
     """Result of an apply. ``objects``: ``{kind, namespace, name, action}``; ``requests`` sent to the API server; ``seconds`` for all of it;
-    ``workloads``: objects that run pods, ``{kind, namespace, name, ready, replicas}``, as last seen. ``warnings``: about a release's neighbours.
+    ``workloads``: objects that run pods, ``{kind, namespace, name, ready, replicas}``, as last seen. ``warnings``: about unchanged objects.
     """
 
     objects: list[dict[str, str]]
@@ -106,7 +106,7 @@ def apply(client: Client, request: Request, progress: Progress, planned: Plan | 
     if request.wait and not request.check:
         seen = after_settings(client, seen, _updated(outcomes), group.selector)
         seen = until_ready(client, seen, group.selector, progress)
-    others, warnings = neighbours.look(client, request, planned, awaited, progress)
+    others, warnings = unchanged.look(client, request, planned, awaited, progress)
     warnings += [outcome.refused for outcome in outcomes if outcome.refused]
     _confirm(request)
     if request.change and request.prune and not request.check:

@@ -167,7 +167,7 @@ class Vault:
         except ImportError:
             raise Missing(f"Vault needs the Python package hvac: {shlex.join([sys.executable, '-m', 'pip', 'install', 'hvac'])}", package="hvac") from None
         session = requests.Session()
-        session.trust_env, session.verify = False, self._authorities()
+        session.trust_env, session.verify = False, self._ca_path()
         # Check-and-set makes it safe to send a write twice.
         again = requests.adapters.Retry(
             3, connect=0, read=0, other=0, status_forcelist=_SOON_OVER, allowed_methods=None, backoff_factor=0.5, raise_on_status=False
@@ -177,7 +177,7 @@ class Vault:
         given = self.settings
         return hvac.adapters.RawAdapter(given.address, session=session, namespace=given.namespace, timeout=_SECONDS, allow_redirects=False)
 
-    def _authorities(self) -> str | bool:
+    def _ca_path(self) -> str | bool:
         """Return the file or folder to trust. requests would ignore the authorities that a company has added to the machine."""
         where = f"{self.settings.where}.ca_file" if self.settings.ca_file else "VAULT_CACERT"
         if file := self.settings.ca_file or os.environ.get("VAULT_CACERT"):

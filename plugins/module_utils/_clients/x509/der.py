@@ -185,7 +185,7 @@ def alternative_names(der: bytes, names: Element) -> Iterator[str]:
             yield f"ip:{ipaddress.ip_address(content)}"
 
 
-def is_authority(der: bytes, constraints: Element) -> bool:
+def declares_ca(der: bytes, constraints: Element) -> bool:
     """Return whether basicConstraints (§4.2.1.9) declare an authority."""
     first = next(inside(der, constraints), None)
     return first is not None and first.tag == BOOLEAN and any(der[first.start : first.end])

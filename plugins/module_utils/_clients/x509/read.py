@@ -141,7 +141,7 @@ def _extensions(data: bytes, where: walk.Parts) -> tuple[tuple[str, ...], bool]:
         if walk.ALTERNATIVE_NAMES in found:
             names = tuple(walk.alternative_names(data, walk.value(data, found[walk.ALTERNATIVE_NAMES])))
         if walk.BASIC_CONSTRAINTS in found:
-            is_ca = walk.is_authority(data, walk.value(data, found[walk.BASIC_CONSTRAINTS]))
+            is_ca = walk.declares_ca(data, walk.value(data, found[walk.BASIC_CONSTRAINTS]))
     except walk.NotDer:
         pass
     return names, is_ca

@@ -80,7 +80,7 @@ def _extension(data: bytes, identifier: bytes, extension: der.Element) -> bytes:
 def _constraints(value: bytes) -> bytes:
     whole = der.element(value, 0)
     lengths = [value[each.begin : each.end] for each in der.inside(value, whole) if each.tag == der.INTEGER]
-    return der.written(der.SEQUENCE, b"\x01\x01\xff" if der.is_authority(value, whole) else b"", *lengths)
+    return der.written(der.SEQUENCE, b"\x01\x01\xff" if der.declares_ca(value, whole) else b"", *lengths)
 
 
 def _bits(value: bytes) -> bytes:

@@ -75,7 +75,7 @@ def reach(where: Way, dry_run: bool) -> tuple[Client | None, InPod | None]:
     return client, None
 
 
-def authority(path: Path, dry_run: bool) -> str:
+def read_ca(path: Path, dry_run: bool) -> str:
     """Read the certificate authority (PEM). In check mode, return "" if it does not exist yet."""
     if not path.is_file():
         if dry_run:

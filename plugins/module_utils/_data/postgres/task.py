@@ -29,7 +29,7 @@ def postgres_database(params: dict[str, Any], check_mode: bool, progress: Progre
     request = ensure.Request(
         bindings=tuple(binding for binding, _ in wanted),
         extensions=dict(wanted),
-        server=Server(params["host"], params["port"], connection.authority(Path(params["ca_file"]), check_mode), params["provider"]),
+        server=Server(params["host"], params["port"], connection.read_ca(Path(params["ca_file"]), check_mode), params["provider"]),
         policy=Policy(params["connection_limit"], settings, params["monitor"], tuple(params["admin_extensions"])),
         superuser=params["administrator"] is None,
         store=params["store_namespace"],

@@ -86,7 +86,7 @@ class Finding:
         return frozenset(product(self.identifiers, [self.package.lower()]))
 
     @property
-    def mendable(self) -> bool:
+    def needs_fix(self) -> bool:
         """Whether a team must act: it is exploited, or it has a fix and a severity of high or above."""
         return self.exploited or (bool(self.fixed) and rank(self.severity) >= rank("high"))
 

@@ -75,11 +75,11 @@ class Comparison:
     def judge(self, found: Sequence[Finding]) -> tuple[list[tuple[str, str]], str]:
         """Return code and reason of each problem, and a summary of the findings that do not block."""
         distinct = _distinct(found)
-        mendable = sorted((one for one in distinct if one.mendable), key=lambda one: (not one.exploited, -rank(one.severity), one.id, one.package))
-        unexcused = [one for one in mendable if not self._excuses.cover(one)]
+        to_fix = sorted((one for one in distinct if one.needs_fix), key=lambda one: (not one.exploited, -rank(one.severity), one.id, one.package))
+        unexcused = [one for one in to_fix if not self._excuses.cover(one)]
         blocking = [one for one in unexcused if self._why(one)]
         if not blocking:
-            return [], self._summary(len(distinct) - len(mendable), len(mendable) - len(unexcused), unexcused)
+            return [], self._summary(len(distinct) - len(to_fix), len(to_fix) - len(unexcused), unexcused)
         if self._unknown and not any(one.exploited for one in blocking):
             return [("unknown", f"can't be compared with what runs in {self._candidate.environment}, which could not be read: {self._unknown}")], ""
         remedy = f"upgrade or remove these packages, or add exceptions to the policy{self._rescan(blocking)}"
@@ -88,7 +88,7 @@ class Comparison:
 
     def fixes(self, found: Iterable[Finding]) -> list[dict[str, str]]:
         """Return the start of each finding's grace. The record of the promotion keeps it, so that the next digest does not start it again."""
-        starts = {(one.id, one.package): start for one in found if one.mendable and (start := self._start(one))}
+        starts = {(one.id, one.package): start for one in found if one.needs_fix and (start := self._start(one))}
         return [{"id": name, "package": package, "seen": stamp(start)} for (name, package), start in sorted(starts.items())]
 
     def _learn(self, fact: Fact) -> None:
@@ -114,7 +114,7 @@ class Comparison:
         return min((self._fixes[key] for key in finding.keys if key in self._fixes), default=None)
 
     def _why(self, finding: Finding) -> str:
-        """Return the reason why a mendable finding blocks; empty during its grace."""
+        """Return the reason why a finding that needs a fix blocks; empty during its grace."""
         if finding.exploited:
             return "known to be exploited"
         start = self._start(finding)
@@ -154,7 +154,7 @@ def _distinct(found: Iterable[Finding]) -> list[Finding]:
     """Return each flaw of a package once, with the aliases and programs of all its records."""
     distinct: dict[tuple[object, ...], Finding] = {}
     for one in found:
-        key = (one.id, one.package, one.version, (url := one.url) and (url.kind, url.name), one.mendable, one.exploited)
+        key = (one.id, one.package, one.version, (url := one.url) and (url.kind, url.name), one.needs_fix, one.exploited)
         other = distinct.setdefault(key, one)
         if other is not one:
             within = tuple(dict.fromkeys((*(other.within or ("",)), *(one.within or ("",)))))

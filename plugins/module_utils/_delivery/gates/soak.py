@@ -92,7 +92,7 @@ def _by_time(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> V
         return deny(GATE, "not_running", f"no release is known to run in {upstream}, so no time is counted there")
     if stay:
         return deny(
-            GATE, END_UNKNOWN, f"it is unknown whether and when it left {upstream}, because no trusted key has signed that it runs there: {_mend(part)}"
+            GATE, END_UNKNOWN, f"it is unknown whether and when it left {upstream}, because no trusted key has signed that it runs there: {_remedy(part)}"
         )
     if running.digest == candidate.digest:
         return _running(part, max(found.since, running.since), nights, now)
@@ -132,12 +132,12 @@ def _ended(part: Soak, since: datetime, until: datetime, stay: Stay, nights: lis
         return allow(GATE, f"{said} until {past(until)}; {exact(part.time)} are required")
     said += f" of {exact(part.time)} until"
     if stay.gone:
-        again = f"promote the version that runs there, or release this one there again. If a run without a key has brought it back, {_mend(part)}"
+        again = f"promote the version that runs there, or release this one there again. If a run without a key has brought it back, {_remedy(part)}"
         return deny(GATE, "replaced", f"{said} it was replaced or removed there: {again}")
-    return deny(GATE, END_UNKNOWN, f"{said} {past(until)}; a release may have replaced it since: let that release end, or {_mend(part)}")
+    return deny(GATE, END_UNKNOWN, f"{said} {past(until)}; a release may have replaced it since: let that release end, or {_remedy(part)}")
 
 
-def _mend(part: Soak) -> str:
+def _remedy(part: Soak) -> str:
     return f"verify {part.verified.upstream} again, with the key of {names(part.verified.by)}"
 
 

@@ -75,7 +75,7 @@ class Login:
             doubt = f"was not asked with the test account: {error.message}"
             return Entered(Page(Role.LOGIN, "", Outcome.UNASKED, doubt=doubt))
         targets = [Target(Role.PRIVATE, target_of(path)) for path in account.pages]
-        outside = self._as_stranger(account, targets)
+        outside = self._anonymously(account, targets)
         was_throttled = self._way.is_throttled
         login = signing_in.attempt(self._way, account, credentials, [*outside, entry])
         self._way.is_throttled = was_throttled  # a login has a limit of its own
@@ -86,10 +86,10 @@ class Login:
         page = signing_in.concluded(login, zip(inside, outside, strict=True))
         if page.outcome is Outcome.SIGNED_OUT:
             return Entered(page)
-        inside = list(map(signing_in.with_exposure, inside, outside, self._as_stranger(account, targets)))
+        inside = list(map(signing_in.with_exposure, inside, outside, self._anonymously(account, targets)))
         return Entered(page, list(zip(loads, inside, strict=True)))
 
-    def _as_stranger(self, account: Account, targets: Sequence[Target]) -> list[Loaded]:
+    def _anonymously(self, account: Account, targets: Sequence[Target]) -> list[Loaded]:
         return [browsing.load(self._way, target, signing_in.new_session(account)) for target in targets]
 
     def _load(self, target: Target, outside: Loaded, login: Loaded) -> Loaded:

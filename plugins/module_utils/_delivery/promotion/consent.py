@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
 
 
-def harms_of(saved: Saved, service: str) -> list[str]:
+def breaking_changes_of(saved: Saved, service: str) -> list[str]:
     own = [verdict for verdict in saved.verdicts if verdict["service"] == service]
     return sorted({name for verdict in own for name in verdict.get("harms", ())})
 

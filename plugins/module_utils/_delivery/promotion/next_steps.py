@@ -140,7 +140,7 @@ def _approvals(saved: Saved, run: Run) -> Iterator[str]:
     if run.approvals is None:
         return
     plan, now, valid = saved.plan, timestamps.parse(saved.created), run.approvals.valid
-    given = [one for one in saved.approvals if tried.accepts(one, consent.harms_of(saved, one["service"]))]
+    given = [one for one in saved.approvals if tried.accepts(one, consent.breaking_changes_of(saved, one["service"]))]
     counted = {(one["service"], one["by"]) for one in given if now < min(timestamps.parse(one["expires"]), timestamps.parse(one["time"]) + valid)}
     people = sorted(run.approvals.approvers_for(plan.requester))
     missing = [person for person in people if not all((one.service, person) in counted for one in plan.changes)]

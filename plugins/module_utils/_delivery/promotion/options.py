@@ -173,7 +173,7 @@ def wanted(params: Mapping[str, Any], now: datetime) -> tuple[attest.Attestation
 
 def _accepting(approval: attest.AttestationSpec, saved: Saved, change: plan.Change) -> attest.AttestationSpec:
     """``sign`` checks that the approver has named these harms."""
-    harms = consent.harms_of(saved, change.service)
+    harms = consent.breaking_changes_of(saved, change.service)
     return replace(approval, fields={**approval.fields, "accepts": harms}) if harms else approval
 
 

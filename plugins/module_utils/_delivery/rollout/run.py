@@ -124,7 +124,7 @@ class Rollout:
         while True:
             with suppress(Overtaken):
                 if self._state.returns:
-                    self._take_away({})
+                    self._roll_back_and_fail({})
                 self._admitted()
                 if not self._state.done and self._state.paused:
                     self._guard(until)
@@ -373,9 +373,9 @@ class Rollout:
 
     def _reject(self, services: Iterable[str], reason: str, facts: Mapping[str, Any] | None = None) -> NoReturn:
         self._shared.store(replace(self._state, fault=reason, rejected=tuple(services), locked_out=False))
-        self._take_away(facts or {})
+        self._roll_back_and_fail(facts or {})
 
-    def _take_away(self, facts: Mapping[str, Any]) -> NoReturn:
+    def _roll_back_and_fail(self, facts: Mapping[str, Any]) -> NoReturn:
         """Roll the new version back, and say why."""
         old, blamed = self._shared.old, f", because of {', '.join(self._state.rejected)}" if self._state.rejected else ""
         text = f"release {self._number} of {self._request.name} {'was rolled back' if old else 'failed'}{blamed}: {self._state.fault}"

@@ -36,11 +36,11 @@ def completed(context: Context, container: Container, variables: Mapping[str, Te
         parts: list[str | Reference] = []
         for part in template.parts:
             name = _database(context, part)
-            parts += [part, f"&sslrootcert={_authority(name)}"] if name and literal(_authority(name)) not in named else [part]
+            parts += [part, f"&sslrootcert={_ca_path(name)}"] if name and literal(_ca_path(name)) not in named else [part]
         return Template(tuple(parts))
 
     in_files = [name for file in container.files if file.content for part in file.content.parts if (name := _database(context, part))]
-    return ({_OF_LIBPQ: literal(_authority(in_files[0]))} if in_files else {}) | {name: complete(template) for name, template in variables.items()}
+    return ({_OF_LIBPQ: literal(_ca_path(in_files[0]))} if in_files else {}) | {name: complete(template) for name, template in variables.items()}
 
 
 def _database(context: Context, part: str | Reference, output: str = "uri") -> str:
@@ -50,5 +50,5 @@ def _database(context: Context, part: str | Reference, output: str = "uri") -> s
     return part.path[1] if context.workload.resources[part.path[1]].type == "postgres" else ""
 
 
-def _authority(resource: str) -> str:
+def _ca_path(resource: str) -> str:
     return f"{BINDING_ROOT}/{resource}/ca.crt"

@@ -135,10 +135,10 @@ def _meetings(every: Sequence[_Served]) -> Iterator[tuple[_Served, _Served]]:
         pairs += [(guest, owner) for guest in above for owner in here if _reaches(guest, host, paths)]
         # A wildcard claims no name that the platform or the inventory gives to another service.
         pairs += [(guest, owner) for guest in here for owner in above if not guest.at_home]
-        yield from ((guest, owner) for guest, owner in pairs if _strangers(guest, owner))
+        yield from ((guest, owner) for guest, owner in pairs if _are_unrelated(guest, owner))
 
 
-def _strangers(one: _Served, other: _Served) -> bool:
+def _are_unrelated(one: _Served, other: _Served) -> bool:
     return one.context.name != other.context.name and not one.ids & other.ids
 
 

@@ -52,7 +52,7 @@ def bundle(env: Mapping[str, str] = os.environ) -> Path | None:
     return next((Path(name) for name in candidates if Path(name).is_file()), None)
 
 
-def has_own_authorities(env: Mapping[str, str] = os.environ, folders: Sequence[Path] = _ADDED) -> bool:
+def has_own_cas(env: Mapping[str, str] = os.environ, folders: Sequence[Path] = _ADDED) -> bool:
     """Tell whether this machine may trust more than the public authorities."""
     is_changed = any(env.get(name) for name in _BUNDLES) or any(any(each.glob("*")) for each in folders)
     return is_changed and bundle(env) is not None

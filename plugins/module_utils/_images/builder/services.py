@@ -299,7 +299,7 @@ def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
         tuple(values),
         idle,
         partial(buildah.version, pinned),
-        machine.has_own_authorities(),
+        machine.has_own_cas(),
     )
     translated = containerfile.translate(text, wanted.containerfile, given)
     for note in (*idle.values(), *translated.notes, *_without_effect(wanted, file)):

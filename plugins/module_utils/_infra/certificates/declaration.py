@@ -28,7 +28,7 @@ def sources(environment: EnvironmentLike) -> dict[str, Any]:
         # The roles declare the AWS services; the inventory has the region and the profile.
         "aws": [*({**each, **access} for each in of_roles("aws")), *settings.own["certificates_aws"]],
         "own": [{"path": settings.slipway_state_dir}],
-        "ca_file": settings.own["certificates_ca_file"] or _authority(environment),
+        "ca_file": settings.own["certificates_ca_file"] or _extra_ca_file(environment),
         # An existing registry or gateway may have an authority of its own.
         "more_ca_files": [path for path in authorities if path],
     }
@@ -46,7 +46,7 @@ def _of_gateway(environment: EnvironmentLike) -> list[str]:
     return [gateway["certificate"]["certificate_file"]] if gateway.get("issuer") == "files" else []
 
 
-def _authority(environment: EnvironmentLike) -> str:
+def _extra_ca_file(environment: EnvironmentLike) -> str:
     """Return the authority to trust besides the system's: the local one, or that of an existing registry. A gateway with ACME needs none."""
     gateway, registry = (environment.results.of(role).get("ca_file") or "" for role in ("ingress", "registry"))
     is_of_others = environment.gateway_by_acme or "ingress" in _with_own_ca(environment)

@@ -68,7 +68,7 @@ def _apply(request: Request, seen: Observed, decided: Plan, work: Work) -> Resul
     on_machine = work.apply(decided)
     # These are part of a start.
     wrong = () if decided.start else on_machine
-    wrong += work.mend(new=decided.create)
+    wrong += work.repair(new=decided.create)
     if decided.upgrade:
         work.upgrade()
     wrong += (*work.accept_logins(), *work.update_pod_network(), *work.update_volumes())
@@ -155,7 +155,7 @@ def _result(request: Request, seen: Observed, decided: Plan, wrong: tuple[str, .
         kubernetes_version=readiness.version(items),
         storage_class=volumes.CLASS,
         volumes_dir=str(cluster.volumes),
-        actions=[*_names(decided), *(f"mend: {flaw}" for flaw in wrong)],
+        actions=[*_names(decided), *(f"mend: {fault}" for fault in wrong)],
         seconds=0.0,
         before=before,
         after=after,

@@ -34,7 +34,7 @@ def checked(found: Any, where: str) -> dict[str, Any]:
     """Return the document if it has the required fields; otherwise raise ``InvalidInput``."""
     try:
         found["clusters"][0]["cluster"]["server"]
-        authority(found)
+        trusted_ca(found)
         found["users"][0]["user"]["client-certificate-data"]
         one = len(found["clusters"]) == len(found["users"]) == 1
     except (TypeError, KeyError, IndexError, binascii.Error):
@@ -45,7 +45,7 @@ def checked(found: Any, where: str) -> dict[str, Any]:
     return kubeconfig
 
 
-def authority(kubeconfig: dict[str, Any]) -> bytes:
+def trusted_ca(kubeconfig: dict[str, Any]) -> bytes:
     """Return the trusted authority in PEM."""
     return base64.b64decode(kubeconfig["clusters"][0]["cluster"]["certificate-authority-data"])
 

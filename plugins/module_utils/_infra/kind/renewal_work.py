@@ -104,7 +104,7 @@ class Renewal:
     @staticmethod
     def _is_ours(node: Node, present: dict[str, Any]) -> bool:
         held = node.held.get(f"{PKI}/ca.crt")
-        trusted = [read.certificate(der).fingerprint for label, der in read.pem_blocks(kubeconfig.authority(present)) if label == "CERTIFICATE" and der]
+        trusted = [read.certificate(der).fingerprint for label, der in read.pem_blocks(kubeconfig.trusted_ca(present)) if label == "CERTIFICATE" and der]
         return bool(held and held.chain and held.chain[0].fingerprint in trusted)
 
     def _shown(self, address: str, port: int) -> Certificate | None:

@@ -41,7 +41,7 @@ _PATCH = {
     "volumes": [{"name": "protocols", "hostPath": {"path": "/etc/protocols", "type": "File"}}],
     "containers": [{"name": "kube-proxy", "volumeMounts": [{"name": "protocols", "mountPath": "/etc/protocols", "readOnly": True}]}],
 }
-_MEND = {
+_REPAIR = {
     NO_PROTOCOLS: f"kubectl --namespace kube-system patch daemonset kube-proxy --patch '{json.dumps({'spec': {'template': {'spec': _PATCH}}})}'",
     PUBLIC_TOKEN: "kubectl --namespace kube-system delete secret bootstrap-token-abcdef --ignore-not-found",
 }
@@ -53,7 +53,7 @@ if [ ! -e {_OF_CONTAINERS}/halt.conf ]; then echo "$1"; fi
 if [ "$(systemctl show --property LimitNOFILE --value containerd)" = infinity ]; then echo "$2"; fi
 """
 # A restart of containerd leaves the containers running.
-_MEND_NODE = {
+_REPAIR_NODE = {
     SLOW_HALT: f"""
 mkdir -p {_OF_CONTAINERS}
 printf '[Scope]\\nTimeoutStopSec=15\\n' > {_OF_CONTAINERS}/halt.conf
@@ -74,18 +74,18 @@ def look(engine: Engine, nodes: Sequence[str]) -> dict[str, list[str]]:
     Raise ``CommandFailed`` if the API does not answer.
     """
     of_api = engine.kubectl(nodes[0], "reading kube-proxy from the API", _LOOK, NO_PROTOCOLS, PUBLIC_TOKEN)
-    found = {flaw: [nodes[0]] for flaw in of_api.splitlines()}
+    found = {fault: [nodes[0]] for fault in of_api.splitlines()}
     for node in nodes:
         of_node = engine.shell(node, "reading the settings of systemd", _LOOK_AT_NODE, SLOW_HALT, NO_FILE_LIMIT)
-        for flaw in of_node.splitlines():
-            found.setdefault(flaw, []).append(node)
+        for fault in of_node.splitlines():
+            found.setdefault(fault, []).append(node)
     return found
 
 
-def mend(engine: Engine, nodes: Sequence[str], flaw: str) -> None:
+def repair(engine: Engine, nodes: Sequence[str], fault: str) -> None:
     """Repair a flaw on its nodes. For kube-proxy, its pods are replaced node by node, which interrupts no Service."""
     for node in nodes:
-        if flaw in _MEND_NODE:
-            engine.shell(node, f"repairing: {flaw}", _MEND_NODE[flaw])
+        if fault in _REPAIR_NODE:
+            engine.shell(node, f"repairing: {fault}", _REPAIR_NODE[fault])
         else:
-            engine.kubectl(node, f"repairing: {flaw}", _MEND[flaw])
+            engine.kubectl(node, f"repairing: {fault}", _REPAIR[fault])

@@ -199,17 +199,17 @@ class Work:
         self._engine.nodes_for_sure(cluster.name, cluster.node_names)
         command.run(argv, deadline=60, env=self._environment())
 
-    def mend(self, new: bool = False) -> tuple[str, ...]:
+    def repair(self, new: bool = False) -> tuple[str, ...]:
         """Repair the flaws of the cluster as soon as its API answers, and return them. For a ``new`` cluster, that is a step of its creation."""
         cluster = self._request.cluster
         found: list[str] = []
 
         def repair() -> None:
-            for flaw, nodes in repairs.look(self._engine, cluster.node_names).items():
-                if flaw not in found:
-                    self._progress(Passing(f"cluster {cluster.name}: completing its setup") if new else f"cluster {cluster.name}: repairing: {flaw}")
-                    found.append(flaw)
-                repairs.mend(self._engine, nodes, flaw)
+            for fault, nodes in repairs.look(self._engine, cluster.node_names).items():
+                if fault not in found:
+                    self._progress(Passing(f"cluster {cluster.name}: completing its setup") if new else f"cluster {cluster.name}: repairing: {fault}")
+                    found.append(fault)
+                repairs.repair(self._engine, nodes, fault)
 
         self._until_answered(repair)
         return tuple(found)

@@ -55,7 +55,7 @@ def read(settings: Mapping[str, Any]) -> Provider:
     claims = {str(name): str(value) for name, value in required.items()}
     if "" in (*claims, *claims.values()):
         raise InvalidInput("required_claims: a claim or its value is empty; write both, such as {hd: example.com}")
-    ca = _authority(Path(in_full(path))) if path else ""
+    ca = _read_ca(Path(in_full(path))) if path else ""
     return Provider(**texts, required_claims=claims, scopes=tuple(map(str, given.get("scopes", SCOPES))), ca=ca)
 
 
@@ -79,7 +79,7 @@ def check_prefix(name: str, prefix: str) -> None:
         raise InvalidInput(f"{name}: Kubernetes reserves names that begin with system:; write another prefix, such as 'sso:'")
 
 
-def _authority(path: Path) -> str:
+def _read_ca(path: Path) -> str:
     # Here, since every task reads the settings, and only few of them have an authority.
     from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import read as x509
 

@@ -80,7 +80,7 @@ def _address(name: str, given: Mapping[str, Any], namespace: str, store: str) ->
         raise InvalidInput(f"{setting}{mistake}")
     secret = {"namespace": store, "name": given["secret"], "key": "value"} if given["secret"] else _copy(name, namespace) if given["secret_file"] else {}
     url = re.sub(rf"{_PATHS[name]}\Z", "", given["url"].rstrip("/"))
-    return Address(url, setting, secret=secret, ca=_authorities(Path(given["ca_file"]), setting) if given["ca_file"] else "", **texts)
+    return Address(url, setting, secret=secret, ca=_read_ca(Path(given["ca_file"]), setting) if given["ca_file"] else "", **texts)
 
 
 def _mistakes(given: Mapping[str, Any]) -> Iterator[str]:
@@ -106,7 +106,7 @@ def _mistakes(given: Mapping[str, Any]) -> Iterator[str]:
         yield ".ca_file has no effect on an address with http://: write https://"
 
 
-def _authorities(file: Path, setting: str) -> str:
+def _read_ca(file: Path, setting: str) -> str:
     """Return only the certificates: the file may have a key, too, and the result is no secret."""
     text = input_files.public(file, f"{setting}.ca_file").decode(errors="replace")
     found = "".join(f"{each}\n" for each in re.findall(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----", text))

@@ -58,9 +58,9 @@ RULES: tuple[tuple[str, Callable[[Object], None], str], ...] = (
 
 def check(cluster: Cluster, namespace: str) -> tuple[Judgement, dict[str, Any]]:
     """Apply the pods to the namespace in a server-side dry run: admission decides, and nothing is created."""
-    attempts = [_offer(cluster, _twin(namespace), "", "")]
+    attempts = [_offer(cluster, _compliant_pod(namespace), "", "")]
     for rule, breaks, expected in RULES:
-        pod = copy.deepcopy(_twin(namespace))
+        pod = copy.deepcopy(_compliant_pod(namespace))
         breaks(pod)
         attempts.append(_offer(cluster, pod, rule, expected))
     return judge.admission(attempts), {"attempts": [asdict(attempt) for attempt in attempts]}
@@ -74,7 +74,7 @@ def _offer(cluster: Cluster, pod: Object, rule: str, expected: str) -> judge.Att
     return judge.Attempt(rule, True, "accepted", expected)
 
 
-def _twin(namespace: str) -> Object:
+def _compliant_pod(namespace: str) -> Object:
     container = {
         "name": "probe",
         "image": "registry.invalid/probe:none",  # never pulled: a dry run ends at admission

@@ -81,7 +81,7 @@ class Telling:
         self._plan: Result = {}
         self._judged: dict[str, list[Judged]] = {}
 
-    def hear(self, module: str, result: Result) -> None:
+    def record(self, module: str, result: Result) -> None:
         """``result``: the return values of a task, with ``results`` if it has a loop."""
         name = module.removeprefix(_PREFIX)
         results = [one for one in result.get("results") or [result] if "findings" in one or "summary" in one]
@@ -101,10 +101,10 @@ class Telling:
             elif name == _PLAN:
                 self._plan = one
 
-    def hear_failure(self, module: str, result: Result) -> None:
+    def record_failure(self, module: str, result: Result) -> None:
         """Only a rollout has a verdict when it fails."""
         if module == _PREFIX + _ROLLOUT:
-            self.hear(module, result)
+            self.record(module, result)
 
     def told(self) -> Told:
         of = self._summary

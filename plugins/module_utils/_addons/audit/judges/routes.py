@@ -59,7 +59,7 @@ _REDIRECT = "whether the controller redirects plain HTTP"
 
 
 def ingress(context: AuditContext) -> Iterator[Fact]:
-    for judge in (_ingresses, _routes, _other_routes, _side_doors):
+    for judge in (_ingresses, _routes, _other_routes, _exposed_services):
         yield from each_namespace(context, judge)
     yield fallback(unknown("cluster", "no Ingress or route leads to these namespaces"))
 
@@ -313,7 +313,7 @@ def _other_routes(context: AuditContext, namespace: str) -> Iterator[Fact]:
             yield unknown(named(one), "its TLS was not evaluated", "try its address, and waive this if it has TLS")
 
 
-def _side_doors(context: AuditContext, namespace: str) -> Iterator[Fact]:
+def _exposed_services(context: AuditContext, namespace: str) -> Iterator[Fact]:
     """Find the open Services, except those of a controller, and the node ports of a cloud's load balancer."""
     exposed = {name_of(one): (one, how) for one in context.cluster.of("Service", namespace) if (how := _open(one))}
     if not exposed:

@@ -54,7 +54,7 @@ class Postgres:
 
     def save(self, targets: Sequence[BackupTarget], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """A quick point with a proof serves only the drill that asks for it, and is not listed."""
-        if not (server.serves(pod := self._pod()) and server.history(pod)):
+        if not (server.serves(pod := self._pod()) and server.current_chain(pod)):
             raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run `site.yml`")
         live = self._live
         if not (quick and prove):  # a drill must not repair what it tests
@@ -86,7 +86,7 @@ class Postgres:
 
     def _wal(self, *, flush: bool, exact: bool) -> Wal:
         pod, end = self._pod(), None
-        asks = server.serves(pod) and server.history(pod) == self._context.store.history
+        asks = server.serves(pod) and server.current_chain(pod) == self._context.store.history
         if asks and flush:
             try:
                 self._live.flush(_LIST_SECONDS)
@@ -202,7 +202,7 @@ class Postgres:
 
     def _catalog(self, exact: bool = False) -> tuple[Catalog, list[Row]]:
         """The live pod saves the time for another one."""
-        if server.history(self._pod()) == self._context.store.history:
+        if server.current_chain(self._pod()) == self._context.store.history:
             return (found := self._live.read()), self._live.rows(found) if exact else []
         if server.REPOSITORY not in self._context.store.repositories():
             return Catalog(), []

@@ -87,7 +87,7 @@ def _spec(wish: Wish) -> Object:
 def certificate(host: str) -> tuple[bytes, str]:
     """Return a key with its certificate for a copy, and the authority. Services verify the server, but no other client must trust the copy."""
     root_key, key, period = issue.new_key(), issue.new_key(), (utc_now() - timedelta(hours=1), utc_now() + timedelta(seconds=server.SECONDS))
-    root = issue.authority(root_key, "Restored PostgreSQL", (), *period)
+    root = issue.root_ca(root_key, "Restored PostgreSQL", (), *period)
     leaf = issue.leaf(key, root, root_key, "postgres", [host], (), ["server"], *period)
     return issue.key_pem(key) + issue.certificate_pem(leaf), issue.certificate_pem(root).decode()
 

@@ -47,8 +47,8 @@ WHERE lanname NOT IN ('c', 'internal') AND pg_has_role(proowner, 'USAGE')
 """amcheck empties the search path, on which the function of an index may rely. This is only for copies."""
 
 
-def history(pod: Object | None) -> str:
-    """Return the history in which a pod saves right now, or ""."""
+def current_chain(pod: Object | None) -> str:
+    """Return the backup chain in which a pod saves right now, or ""."""
     return pod["metadata"].get("annotations", {}).get(HISTORY, "") if pod and "running" in _status(pod, "backup").get("state", {}) else ""
 
 

@@ -176,7 +176,7 @@ def grant(store: Store, namespace: str, repository: str, program: str = "restic"
     return replace(wish.access, changed=changed or any(changes), location=store.location)
 
 
-def authority(bucket: Bucket) -> str:
+def read_ca(bucket: Bucket) -> str:
     """Return the certificates of ``ca_file``. Raise ``InvalidInput`` if there are none, or a private key is among them."""
     assert bucket.ca_file
     try:
@@ -205,7 +205,7 @@ def _entries(wish: Grant) -> dict[str, str]:
     entries, place = {"password": wish.store.password_of(wish.repository)}, wish.store.place
     if isinstance(place, object_storage.InBucket):
         entries |= {"access-key": place.named.access_key, "secret-key": place.named.secret_key} if place.named else {}
-        entries |= {"ca.crt": authority(place.bucket)} if place.bucket.ca_file else {}
+        entries |= {"ca.crt": read_ca(place.bucket)} if place.bucket.ca_file else {}
     return entries
 
 

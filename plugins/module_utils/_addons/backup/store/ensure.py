@@ -147,7 +147,7 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
     if stores.of(given.secrets, progress).put(store.secret_name(made.id), made.password, check_mode):
         changes.append("keep its password in the secret store")
     people, wrapped = _wrap(made, planned, check_mode)
-    made, began = _history(made, planned.memory, history, check_mode)
+    made, began = _choose_chain(made, planned.memory, history, check_mode)
     changes += [*wrapped, *began]
     if isinstance(settings.store, Folder) and store.cluster(given):
         if podman.is_hidden(check_mode):
@@ -222,7 +222,7 @@ def _check_bucket(given: Given, where: Bucket) -> None:
             f"{where.setting} needs credentials, because only pods on EKS have an identity in AWS: write the name of a secret (docs/operate/backups.md)"
         )
     if where.ca_file:
-        access.authority(where)
+        access.read_ca(where)
 
 
 def _make_folder(where: Folder | Bucket) -> None:
@@ -280,7 +280,7 @@ def _put_key(made: Store, where: Folder, kept: People, check_mode: bool) -> tupl
     return {keys.GENERATED: keys.public(where.key_file, made.progress)}, changes
 
 
-def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
+def _choose_chain(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
     own = memory.chain_in(made.place, made.id)
     name = "" if wanted == "new" else wanted or own
     if not name:

@@ -62,7 +62,7 @@ def ensure(client: Client, request: Request, given: Given, of_charts: list[str],
     bucket, saved = velero.bucket, sorted({*of_charts, *velero.namespaces})
     objects = Objects(given.environment, _namespace(client, given.velero_namespace, request.check), velero, given.settings.keep)
     login = object_storage.login(given, bucket.credentials, progress) if bucket.credentials else None
-    manifests = objects.all(saved, login, access.authority(bucket) if bucket.ca_file else "")
+    manifests = objects.all(saved, login, access.read_ca(bucket) if bucket.ca_file else "")
     before = _status(client, objects)
     applied = apply(client, replace(request, manifests=tuple(manifests)), progress)
     moved = any(each["name"] == objects.name and each["action"] != "unchanged" for each in applied.objects)

@@ -118,7 +118,7 @@ def _held(aws: Aws, request: Request, snapshot: Snapshot, gone: Sequence[Key]) -
         return
     holders = list(_interfaces(aws, snapshot, ids))
     if any(kind == VPC for kind, _name in gone):
-        holders += _strangers(request, snapshot)
+        holders += _foreign_resources(request, snapshot)
     if holders:
         more = f" and {len(holders) - _SHOWN} more" if len(holders) > _SHOWN else ""
         what = ", ".join(f"{kind} {name}" for kind, name in gone if kind in (VPC, SUBNET, GROUP))
@@ -139,7 +139,7 @@ def _interfaces(aws: Aws, snapshot: Snapshot, ids: set[str]) -> Iterator[str]:
             yield f"network interface {each['NetworkInterfaceId']} ({each.get('Description') or each.get('InterfaceType') or 'no description'})"
 
 
-def _strangers(request: Request, snapshot: Snapshot) -> Iterator[str]:
+def _foreign_resources(request: Request, snapshot: Snapshot) -> Iterator[str]:
     """Yield resources in the VPC that do not belong to the set."""
     for kind, field in ((SUBNET, "SubnetId"), (GROUP, "GroupId"), (TABLE, "RouteTableId"), (NAT, "NatGatewayId"), (ENDPOINT, "VpcEndpointId")):
         for each in snapshot.raw.get(kind, ()):

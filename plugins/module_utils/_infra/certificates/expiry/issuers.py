@@ -58,7 +58,7 @@ def canonical(name: str) -> str:
     return " ".join(name.casefold().split())
 
 
-def twins(left: Certificate, right: Certificate) -> bool:
+def are_equivalent(left: Certificate, right: Certificate) -> bool:
     """Return whether two certificates have the same subject, issuer and key."""
     return (left.subject, left.issuer) == (right.subject, right.issuer) and read.key_bytes(left.der) == read.key_bytes(right.der)
 

@@ -15,7 +15,7 @@ from itertools import groupby
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import issuers
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources.content import is_authority
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources.content import is_ca_certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.verify import Path, Roots, holds, lasting
 
 _MOST_STEPS = 200  # a Secret may contain any certificates
@@ -28,7 +28,7 @@ def linked(rows: Iterable[ObservedCertificate]) -> Iterator[ObservedCertificate]
             yield from group
             continue
         together = list(group)
-        authorities = Roots(each for found in together for each in found.chain if each.der and is_authority(each))
+        authorities = Roots(each for found in together for each in found.chain if each.der and is_ca_certificate(each))
         for found in together:
             beside = tuple(each for each in authorities.above(found.chain) if each not in found.chain)
             yield replace(found, beside=beside) if beside else found

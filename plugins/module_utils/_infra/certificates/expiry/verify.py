@@ -117,7 +117,7 @@ def _by_openssl(chain: Path, best: Path, roots: Roots, partial: bool, now: datet
     def preferred(certificates: Path) -> Path:
         """Put valid certificates first, because OpenSSL prefers them if it knows the time. Drop the others if they were renewed with the same key."""
         valid = [each for each in certificates if holds(each, now, skew)]
-        return (*valid, *(each for each in certificates if each not in valid and not any(issuers.twins(each, other) for other in valid)))
+        return (*valid, *(each for each in certificates if each not in valid and not any(issuers.are_equivalent(each, other) for other in valid)))
 
     answer = openssl.verify((chain[0], *preferred(chain[1:])), preferred(roots.above(chain)), partial)
     if answer.refusal:

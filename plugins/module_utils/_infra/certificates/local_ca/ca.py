@@ -103,7 +103,7 @@ def _ensure(request: Request, now: datetime, write: bool) -> Result:
     root, key = after.current.certificate, after.current.key
     assert root is not None
     assert key is not None
-    lines_before, lines_after = _authorities(before, before.current.fault), _authorities(after, known=None if write else _serials(before))
+    lines_before, lines_after = _describe_cas(before, before.current.fault), _describe_cas(after, known=None if write else _serials(before))
     entries = [entry(folder, "ca", reason or _effect(before, after, request.rotation) or before.current.fault, before.current.facts, describe(root), write)]
     for leaf in request.certificates:
         current = held.read(folder, leaf.name)
@@ -122,10 +122,10 @@ def _new_ca(key: issue.Key | None, request: Request, permitted: tuple[str, ...],
     """Issue a root for the given key, or for a new one."""
     key = key or issue.new_key()
     common_name = f"{request.common_name} {public_key_sha256(key.public_key())[:8]}"
-    return Held(issue.authority(key, common_name, permitted, now - BACKDATED, now + timedelta(days=request.days)), key)
+    return Held(issue.root_ca(key, common_name, permitted, now - BACKDATED, now + timedelta(days=request.days)), key)
 
 
-def _authorities(found: CaSet, fault: str = "", known: Sequence[int] | None = None) -> list[str]:
+def _describe_cas(found: CaSet, fault: str = "", known: Sequence[int] | None = None) -> list[str]:
     """Describe the authorities for the diff. ``known``: serial numbers of certificates that exist, if check mode invented others."""
     named = (("ca", found.current.certificate), (rotation.NEXT, found.next.certificate), (rotation.PREVIOUS, found.previous))
     made = {name: known is not None and one is not None and one.serial_number not in known for name, one in named}

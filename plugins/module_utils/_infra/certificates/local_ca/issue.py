@@ -43,7 +43,7 @@ def certificate_pem(certificate: x509.Certificate) -> bytes:
     return certificate.public_bytes(serialization.Encoding.PEM)
 
 
-def authority(key: Key, common_name: str, permitted: Sequence[str], not_before: datetime, not_after: datetime) -> x509.Certificate:
+def root_ca(key: Key, common_name: str, permitted: Sequence[str], not_before: datetime, not_after: datetime) -> x509.Certificate:
     """Issue a self-signed root that can sign no other authority (pathlen 0). ``permitted``: DNS subtrees and networks; none = any name."""
     subject = _name(common_name)
     builder = (

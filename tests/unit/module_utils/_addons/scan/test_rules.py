@@ -92,7 +92,7 @@ def test_the_table_has_exploited_findings_first_then_likely_ones_and_counts_the_
         shown = [findings[line.split()[0]] for line in told if line.startswith("CVE-")]
         order = [(each.exploited, each.epss or 0) for each in shown]
         assert order == sorted(order, reverse=True)
-        assert {each for each in findings.values() if each.mendable} <= set(shown)
+        assert {each for each in findings.values() if each.needs_fix} <= set(shown)
         assert len(shown) == count or f"{count - len(shown)} less urgent findings are only in the reports" in told
 
 

@@ -85,5 +85,5 @@ def test_check_mode_may_come_before_the_server_is_there() -> None:
 
 def test_an_authority_that_does_not_exist_is_told(tmp_path: Path) -> None:
     with pytest.raises(InvalidInput, match="services need it to verify the server"):
-        connection.authority(tmp_path / "ca.crt", dry_run=False)
-    assert connection.authority(tmp_path / "ca.crt", dry_run=True) == ""
+        connection.read_ca(tmp_path / "ca.crt", dry_run=False)
+    assert connection.read_ca(tmp_path / "ca.crt", dry_run=True) == ""

@@ -131,7 +131,7 @@ def test_steps_trust_the_authorities_of_the_machine_and_the_image_does_not_show_
     steps += 'RUN ["cp", "/1", "/3"]\nUSER node\nRUN --mount=type=tmpfs,target=/t   echo\n'
     trusting = real.build(write(tmp_path / "shop", {"Dockerfile": steps}))
     real.fake.tagged.pop(("shop", trusting.image.tag))
-    monkeypatch.setattr(machine, "has_own_authorities", lambda: False)
+    monkeypatch.setattr(machine, "has_own_cas", lambda: False)
     assert real.build(tmp_path / "shop").config == trusting.config
 
 

@@ -21,7 +21,7 @@ from support.tree import CHECKOUT
 
 PULLED = f"docker.io/kindest/node@sha256:{'0' * 64}"
 UPSTREAM = PULLED.replace("@", ":v1.36.4@")
-STEPS = ("_create", "mend", "update_volumes", "wait", "check_network")
+STEPS = ("_create", "repair", "update_volumes", "wait", "check_network")
 
 
 class Killed(BaseException):

@@ -113,7 +113,7 @@ def test_a_log_is_told_from_the_words_around_it() -> None:
 def test_each_end_of_a_rollout_is_a_verdict() -> None:
     telling = Telling()
     ended, waiting = {"service": "a", "verdict": "good", "reason": "passed"}, {"service": "b", "weight": 25, "reason": "too few requests"}
-    telling.hear("slipway.platform.rollout", {"verdicts": [ended], "services": [waiting]})
+    telling.record("slipway.platform.rollout", {"verdicts": [ended], "services": [waiting]})
     assert [(one.subject, one.verdict) for one in telling.told().judged] == [("b", "not yet"), ("a", "good")]
-    telling.hear_failure("slipway.platform.rollout", {"rejected": {"c": "r/c@sha256:1"}})
+    telling.record_failure("slipway.platform.rollout", {"rejected": {"c": "r/c@sha256:1"}})
     assert [(one.subject, one.verdict) for one in telling.told().judged] == [("c", "bad")]

@@ -88,7 +88,7 @@ class _Cluster:
             client = Client.open(path, context=self._part.context, connections=1, clock=clock, sleep=sleep)
             client.until = self._context.clock() + self._request.timeout
             places += self._nodes(client) if self._part.nodes else []
-            yield from self._authorities(client)
+            yield from self._published_cas(client)
         except SlipwayError as error:
             yield self._failed("nodes", inventory.problem(error, "nodes"))
         yield from self._shown(places)
@@ -134,7 +134,7 @@ class _Cluster:
             found |= {address: port for endpoint in item.get("endpoints") or [] for address in endpoint.get("addresses") or []}
         return found
 
-    def _authorities(self, client: Client) -> Iterator[ObservedCertificate]:
+    def _published_cas(self, client: Client) -> Iterator[ObservedCertificate]:
         """Yield the authorities that API servers publish for their extensions. Some clusters hide this object."""
         published = client.get(CONFIG_MAP, "kube-system", "extension-apiserver-authentication") or {}
         for key, name in _AUTHORITIES.items():

@@ -111,7 +111,7 @@ def rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCerti
 
 
 def _chain_rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
-    listed = [chain for chain in content.chains if all(map(is_authority, chain.certificates))]
+    listed = [chain for chain in content.chains if all(map(is_ca_certificate, chain.certificates))]
     lasting = max(map(_ends, listed)) if len(listed) > 1 else None
     for chain in content.chains:
         suffix = f"#{chain.alias}" if chain.alias else f"#{chain.number}" if len(content.chains) > 1 else ""
@@ -142,7 +142,7 @@ def _ends(chain: Chain) -> datetime:
     return min(certificate.not_after for certificate in chain.certificates)
 
 
-def is_authority(certificate: Certificate) -> bool:
+def is_ca_certificate(certificate: Certificate) -> bool:
     """Return whether it is an authority. If it is older than basicConstraints, it is self-issued and has no alternative names."""
     return certificate.is_ca or (certificate.subject == certificate.issuer and not certificate.names)
 
@@ -373,7 +373,7 @@ def _chains_of_store(
     """Give each server's certificate its issuers. A store without a key is a list of trusted certificates."""
 
     def is_leaf(certificate: Certificate) -> bool:
-        return key is not None and (key.fits(certificate) or not is_authority(certificate))
+        return key is not None and (key.fits(certificate) or not is_ca_certificate(certificate))
 
     leaves = [(alias, each) for alias, each in entries if is_leaf(each)]
     others = [entry for entry in entries if entry not in leaves]

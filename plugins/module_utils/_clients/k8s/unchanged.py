@@ -38,7 +38,7 @@ def _wait(
     reasons: dict[str, str],
     progress: Progress,
 ) -> tuple[list[Target], list[str]]:
-    """Wait for the neighbours, without using up the time of the apply. ``reasons``: why each is not ready so far."""
+    """Wait for the unchanged objects, without using up the time of the apply. ``reasons``: why each is not ready so far."""
     deadline, client.until = client.until, client.clock() + min(PATIENCE_SECONDS, request.timeout)
     try:
         return until_ready(client, others, group_of(request).selector, progress), []
