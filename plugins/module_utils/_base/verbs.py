@@ -466,8 +466,8 @@ INIT = Verb(
     {
         "name": Option("NAME", "the service's name, or the prefix of several; by default that of the folder"),
         "file": Option("FILE,...", "read these compose files, or this one of Fly or Kamal", "f"),
-        "dockerfile": Option("FILE", "build with this file; `none` takes none of yours"),
-        "stage": Option("NAME", "build this stage of the Dockerfile"),
+        "dockerfile": Option("FILE", "build with this file, or with `none`; SERVICE=FILE,... for several"),
+        "stage": Option("NAME", "build this stage of the Dockerfile; SERVICE=NAME,... for several"),
         "manifests": Option("PATH", "keep this chart, overlay or manifests; `none` reads the other files"),
         "values": Option("FILE,...", "the chart's values for production; `none` takes only its own"),
         "image": Option("REPOSITORY", "the image that the folder builds, if the manifests run several"),

@@ -92,7 +92,7 @@ def describe(project: Project) -> list[Draft]:
 
 
 def _tell_what_is_unused(project: Project, drafts: Sequence[Draft]) -> None:
-    stage = project.choices.stage
+    stage = project.choices.by_service("stage").get("")
     if stage and all(each.ours.get("build", {}).get("target") != stage for each in drafts):
         raise InvalidInput(f"no Dockerfile that is built has the stage `{stage}`; correct --stage")
     builds.name_unused(project, matters=any(each.files or not each.source.below for each in drafts))
@@ -103,7 +103,8 @@ def _tell_what_is_unused(project: Project, drafts: Sequence[Draft]) -> None:
 def _translate(project: Project) -> list[Draft]:
     choices = project.choices
     declared = declarations.read(project, choices.file, bool(choices.profile))
-    files = [file for file in choices.file if not declarations.is_one(file)] or preferred.compose_files(project)
+    files = [file for file in choices.file if not declarations.is_one(file)]
+    files = files or preferred.compose_files(project, declared.files[-1:] if declared.services else [])
     if choices.profile and not files:
         raise InvalidInput(f"{project.folder.root} has no compose file; name one by --file, or leave --profile out")
     found = compose.read(project.folder, files, choices.profile, project.hidden) if files else Application()
@@ -117,6 +118,7 @@ def _translate(project: Project) -> list[Draft]:
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     kinds = _kinds(project, found)
     groups = _groups(project, found, kinds, declared, name)
+    builds.of_services(project, groups, name)
     project.absent = _absent(found, kinds) | declared.gone
     declarations.owner(declared, groups).declared = declared
     _prepare(project, found, kinds, groups)
@@ -460,11 +462,9 @@ def _rank(members: _Members, name: str) -> tuple[bool, ...]:
 
 
 def _group(draft: Draft, first: str, members: _Members) -> Group:
-    main, below, choices = members[first], draft.source.below, draft.project.choices
+    main, below = members[first], draft.source.below
     if below and not draft.project.folder.is_folder(below):
         raise InvalidInput(f"{place(below)}: the context {unmarked(below)} of {first} is no folder here; correct it")
-    if below and choices.named_dockerfile and (below == "." or choices.dockerfile.startswith(f"{below}/")):
-        main["build"]["dockerfile"] = posixpath.relpath(f"/{choices.dockerfile}", f"/{below}")
     if not below:
         draft.container["image"], draft.image = main["image"], dockerfile.Image(main["image"])
     draft.project.peers |= dict.fromkeys(_hosts(first, main), draft)
@@ -559,7 +559,7 @@ def _notes(project: Project, found: Application, groups: Sequence[Group]) -> Non
 def _unread(project: Project, found: Application, members: Sequence[Data]) -> None:
     unread = [each for each in project.folder.files if each not in found.files]
     if others := [each for each in unread if re.fullmatch(r".*compose[^/]*(?:/[^/]*)?\.ya?ml", each)]:
-        project.notes.append(Note("", ", ".join(others[:8]), "not read", "--file FILE takes another compose file"))
+        project.notes.append(Note("", ", ".join(others), "not read", "--file FILE takes another compose file"))
     if not any("env_file" in each for each in members) and ".env" in unread:
         why = "may be for development, so the program does not get its variables"
         line = "each one that production needs under `variables` or metadata.slipway.secrets"

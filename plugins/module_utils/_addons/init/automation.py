@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init import preferred
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import is_for_developers
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import DOCKERFILE, Folder, Word, is_aside, joined
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import DOCKERFILE, Folder, Word, is_aside, joined, place
 
 _Candidate = TypeVar("_Candidate")
 _WITH_A_DEFAULT = re.compile(r"\$\{\w+:?-([^{}]*)\}")
@@ -66,6 +66,12 @@ def deployments(folder: Folder) -> list[str]:
     """Return the passages that deploy. Those of tests fill a passing cluster, but a file for `ci` may have any job."""
     deploying = filter(_DEPLOYS.search, _passages(folder))
     return [each for each in deploying if not is_for_developers(re.sub(r"\bci\b", "", each.where))]
+
+
+def files(folder: Folder) -> set[str]:
+    """Return the files that build a Dockerfile, or deploy."""
+    passages = [*(passage for file, passage in builds(folder) if file), *deployments(folder)]
+    return {place(passage).partition(" ")[0] for passage in passages}
 
 
 def words(passage: str) -> list[str]:

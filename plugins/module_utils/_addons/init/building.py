@@ -7,28 +7,18 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-import shlex
 from collections.abc import Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init import (
-    commands,
-    dockerfile,
-    images,
-    passwords,
-    preferred,
-    recipes,
-    steps,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init import commands, dockerfile, images, passwords, recipes, steps
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.compose_file import listed
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import REPEAT, SLIPWAY, TARGET_PORT, Data, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import TARGET_PORT, Data, Draft, Project
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import MARK
 from ansible_collections.slipway.platform.plugins.module_utils._base import networks
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import OF_THE_SYSTEM
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, ignore, parsing, secrets
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, ignore, secrets
 
 NAMES = ("Containerfile", "Dockerfile", "dockerfile")
 _INTERPRETED = ("Python", "Node", "Ruby", "PHP")
@@ -45,17 +35,12 @@ _DEBUGGERS = (2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729)
 def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
     """Read the Dockerfile, or write one. ``web``: the command of a Procfile."""
     folder, build = draft.project.folder, service["build"]
-    named = joined(build["context"], build["dockerfile"]) if "dockerfile" in build else ""
-    file = named or folder.first(build["context"], *(NAMES[:1] if draft.project.choices.dockerfile == NONE else NAMES))
+    file = file_of(draft.project, build)
     arguments = _arguments(draft, build.get("args", {}))
     if file:
-        stages = [stage.name for stage in parsing.parse(folder.text(file), file, arguments).stages]
-        chosen = draft.project.choices.stage if draft.project.choices.stage.lower() in stages else ""
-        build = build | {"target": chosen or build.get("target") or _target(draft, file, stages)}
         draft.project.used.add(file)
-        draft.image = dockerfile.read(folder.text(file), file, build["target"], arguments)
+        draft.image = dockerfile.read(folder.text(file), file, build.get("target", ""), arguments)
         _settings(draft, build, file, arguments)
-        _ask_about_image(draft, file, build["target"] or stages[-1], stages)
         _name_missing(draft, file)
     elif text := build.get("dockerfile_inline") or _recipe(draft, service, web):
         draft.image = dockerfile.read(text, "Containerfile", "", arguments)
@@ -65,6 +50,13 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
     for name, value in draft.image.variables.items():
         draft.project.hidden.learn(name, value)
     _check_context(draft, joined(build["context"], ".env"))
+
+
+def file_of(project: Project, build: Data) -> str:
+    """Return the Dockerfile of a `build`, or ""."""
+    if "dockerfile" in build:
+        return joined(build["context"], build["dockerfile"])
+    return project.folder.first(build["context"], *(NAMES[:1] if project.choices.dockerfile == NONE else NAMES))
 
 
 def _settings(draft: Draft, build: Data, file: str, arguments: dict[str, str]) -> None:
@@ -77,34 +69,6 @@ def _settings(draft: Draft, build: Data, file: str, arguments: dict[str, str]) -
     settings: Data = {"context": "" if context == "." else context, "containerfile": "" if is_usual else inside}
     settings |= {"target": target, "args": arguments, "secrets": _secrets(draft, build)}
     draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
-
-
-def _target(draft: Draft, file: str, stages: Sequence[str]) -> str:
-    """Return the stage for production if the last one, which a build takes unasked, is for development."""
-    target = preferred.stage(stages) if stages and preferred.is_for_development(stages[-1]) else ""
-    if target:
-        why = f"the last stage of {file}, {stages[-1]}, is for development, so {target} is built"
-        draft.guess((*SLIPWAY, "build"), "the stage", why)
-    return target
-
-
-def _ask_about_image(draft: Draft, file: str, stage: str, stages: Sequence[str]) -> None:
-    """Ask, because the commands of the compose file may fit only the image that it names."""
-    folder, path = draft.project.folder, posixpath.relpath(f"/{file}", f"/{draft.source.below}")
-    better = "" if "prod" in f"{path} {stage}" else folder.first(posixpath.dirname(file) or ".", *preferred.DOCKERFILES)
-    others = [each for each in folder.dockerfiles if each != file and not preferred.is_for_development(each)]
-    named = path if others else posixpath.basename(path)  # the only Dockerfile may lie in a folder such as dev
-    if not better and not preferred.is_for_development(f"{named} {stage}"):
-        return
-    built = f"the stage {stage} of {file}" if stage else file
-    evidence = f"{built} seems to be for development" + (f", and there is {better}" if better else "")
-    others.sort(key=lambda each: "prod" not in each)
-    answers = [Answer(each, do=f"{REPEAT} --dockerfile {shlex.quote(each)}") for each in others[:4]]
-    if (other := preferred.stage(stages)) not in ("", stage):
-        do = "check that the container's command fits it"
-        answers.insert(0, Answer(f"The stage {other}", lines((*SLIPWAY, "build", "target"), other), do))
-    answers.append(Answer("Another one", do="name it as `containerfile` or `target` under metadata.slipway.build"))
-    draft.question(Topic.DEBUG, "Which image should run in production?", evidence, *answers, Answer("This one"))
 
 
 def _name_missing(draft: Draft, file: str) -> None:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the Dockerfile and the stage that build a folder, if no compose file describes the service."""
+"""Choose the Dockerfile and the stage that build a folder, or a service of a compose file."""
 
 from __future__ import annotations
 
@@ -9,12 +9,13 @@ import posixpath
 import re
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init import automation, building, dockerfile, images, preferred
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Data, Note, Project, is_for_developers, label
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import Folder, is_aside, joined
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.service import Group
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.source import Source
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
@@ -24,6 +25,29 @@ _READS_ITS_CONTEXT = re.compile(r"(?im)^\s*(?:COPY|ADD)\b(?!.*--from)|--mount=ty
 _TARGET = re.compile(r"""\btarget["']?[:= ]+["']?([\w.-]+)""")
 
 
+@dataclass(frozen=True)
+class _Subject:
+    """The image to choose for. ``service``: its name in the options, if several are built. ``at``: of score.yaml."""
+
+    project: Project
+    image: str
+    service: str = ""
+    at: str = "."
+
+    def given(self, option: str) -> str:
+        values = self.project.choices.by_service(option)
+        return values.get(self.service) or values.get("", "")
+
+    def value(self, option: str, candidate: str) -> str:
+        """Return the option's value for a candidate, with the choices for the other services."""
+        values = self.project.choices.by_service(option) | {self.service: candidate}
+        return ",".join(f"{service}={value}".removeprefix("=") for service, value in values.items())
+
+    def choose(self, option: str, doubt: str, candidates: Sequence[str], is_sure: bool) -> str:
+        by_command = {self.project.command(**{option: self.value(option, each)}): each for each in candidates}
+        return self.project.choose(doubt, by_command, is_sure, self.at)
+
+
 def usual(project: Project) -> str:
     """Return the Dockerfile that the option or its name makes that of the folder, or ""."""
     return project.choices.named_dockerfile if project.choices.dockerfile else project.folder.first(".", *_NAMES)
@@ -31,8 +55,37 @@ def usual(project: Project) -> str:
 
 def of_folder(project: Project, image: str, others: Sequence[str] = ()) -> Data:
     """Return `build` as a compose file has it. ``others``: further images that the team may build."""
+    _require_known(project, [])
     file = usual(project) if project.choices.dockerfile else _dockerfile(project, image, others)
-    return {"context": ".", "dockerfile": file, "target": _stage(project, file, image)} if file else {"context": "."}
+    if not file:
+        return {"context": "."}
+    return {"context": ".", "dockerfile": file, "target": _stage(_Subject(project, image), file)}
+
+
+def of_services(project: Project, groups: Sequence[Group], name: str) -> None:
+    """Settle each `build` of a compose file, which may be meant for development. Those that are alike stay so."""
+    alike: dict[tuple[str, str], list[Group]] = {}
+    for group in [group for group in groups if group.name and "build" in group.main]:
+        build = group.main["build"]
+        alike.setdefault((building.file_of(project, build), build.get("target", "")), []).append(group)
+    _require_known(project, [first.name for first, *_ in alike.values() if len(alike) > 1])
+    files = [file for file, _ in alike]
+    for (own, target), (first, *others) in alike.items():
+        service = first.name if len(alike) > 1 else ""
+        subject = _Subject(project, first.main.get("image") or service or name, service, first.draft.folder)
+        context = first.main["build"]["context"]
+        if file := _dockerfile_of_service(subject, own, context, files):
+            chosen = {"dockerfile": posixpath.relpath(f"/{file}", f"/{context}")} if file != own else {}
+            chosen["target"] = _stage(subject, file, target if file == own else None, files.count(own) > 1)
+            for group in (first, *others):
+                group.main["build"] |= chosen
+
+
+def _require_known(project: Project, services: Sequence[str]) -> None:
+    for option in ("dockerfile", "stage"):
+        for unknown in sorted(project.choices.by_service(option).keys() - {"", *services}):
+            hint = f"name one of {', '.join(services)}" if services else f"remove `{unknown}=`"
+            raise InvalidInput(f"--{option}: {unknown} is not one of several services with a build; {hint}")
 
 
 def require_a_program(project: Project, own_images: Sequence[str]) -> None:
@@ -75,6 +128,32 @@ def _dockerfile(project: Project, image: str, others: Sequence[str]) -> str:
     return file
 
 
+def _dockerfile_of_service(subject: _Subject, own: str, context: str, taken: Sequence[str]) -> str:
+    """``own``: the file that the service names. Its commands may fit only that, so no mere name outranks it."""
+    folder, given = subject.project.folder, subject.given("dockerfile")
+
+    def is_inside(file: str) -> bool:
+        return context == "." or file.startswith(f"{context}/")
+
+    if given not in ("", NONE) and (is_inside(given) or given != subject.project.choices.named_dockerfile):
+        return given
+    if not own or not folder.is_file(own):
+        return own
+    others = [file for file in _candidates(folder) if is_inside(file) and file not in taken]
+    beside = [file for file in others if posixpath.dirname(file) == posixpath.dirname(own)]
+    others = [file for file in others if file in beside or _context(folder, file, context) == context]
+    files = [file for file in meant_for(subject.project, subject.image, own) if file in (own, *others)] or [own]
+    is_pushed = any(file in files and automation.pushes(passage) for file, passage in automation.builds(folder))
+    # The only Dockerfile may lie in a folder such as dev.
+    path = own.removeprefix(f"{context}/") if others else posixpath.basename(own)
+    is_doubted = not is_pushed and preferred.is_for_development(path)
+    if is_doubted:
+        files = [*others, *files]
+    elif not is_pushed and not preferred.is_for_production(path):
+        files = [*(file for file in beside if posixpath.basename(file) in preferred.DOCKERFILES), *files]
+    return subject.choose("dockerfile", f"{own} may not be the Dockerfile of production", files, not is_doubted)
+
+
 def meant_for(project: Project, image: str, default: str = "") -> list[str]:
     """Return the Dockerfiles that the team's own files tie to an image. Only a pushed build outranks ``default``."""
     files, built = _candidates(project.folder), automation.builds(project.folder)
@@ -92,8 +171,8 @@ def _is_named_like(file: str, image: str) -> bool:
     return images.ends_with(image, own)
 
 
-def _context(folder: Folder, file: str) -> str:
-    """Tell by the paths that it copies. If both folders have them, the one with a program counts."""
+def _context(folder: Folder, file: str, named: str = "") -> str:
+    """Tell by the paths that it copies. If both folders have them, the one with a program counts, or else ``named``."""
     copied: list[str] = []
     with suppress(InvalidInput):  # a file that is not built may have any text
         stages = parsing.parse(folder.glance(file), file, {}).stages
@@ -103,7 +182,8 @@ def _context(folder: Folder, file: str) -> str:
         present = [path for path in copied if os.path.lexists(folder.root / joined(context, path.lstrip("/")))]
         return len(present), bool(Source(folder, context).language)
 
-    return max(posixpath.dirname(file) or ".", ".", key=rank)
+    beside = posixpath.dirname(file) or "."
+    return max((named, beside) if named else (beside, "."), key=rank)
 
 
 def _command(project: Project, file: str, own_images: Sequence[str]) -> str:
@@ -125,19 +205,39 @@ def _command(project: Project, file: str, own_images: Sequence[str]) -> str:
     return choices.command(root / context)
 
 
-def _stage(project: Project, file: str, image: str) -> str:
-    """Return "" for the last stage, which a build takes unasked."""
-    parsed = parsing.parse(project.folder.text(file), file, {})
-    if project.choices.stage or not parsed.stages:
-        return ""
+def _stage(subject: _Subject, file: str, own: str | None = None, is_shared: bool = False) -> str:
+    """Return "" for the last stage, which a build takes unasked.
+
+    ``own``: the `target` of a service that builds the file, or "". ``is_shared``: another service has another one.
+    """
+    parsed, given = parsing.parse(subject.project.folder.text(file), file, {}), subject.given("stage")
+    if given and (parsed.stage(given) or given != subject.project.choices.by_service("stage").get("")):
+        return given
+    if not parsed.stages or (own and not preferred.is_for_development(own)):
+        return own or ""
     last, rivals = parsed.stages[-1].name, preferred.rival_stages(parsed)
-    passages = [passage for built, passage in automation.builds(project.folder) if built == file]
-    passages = [each for each in passages if images.is_named_in(image, each) or automation.pushes(each)]
-    passages = automation.narrowed(passages, lambda each: images.is_named_in(image, each), automation.pushes)
-    targets = {target.lower() for passage in passages for target in _TARGET.findall(passage)}
-    # A last stage that is no rival is for developers. One with a name of its own may be meant.
-    default = preferred.stage(rivals) if last not in rivals else preferred.stage([last])
-    stages = automation.narrowed(rivals, targets.__contains__, lambda each: each == default)
-    by_command = {project.command(stage=each): each for each in stages}
-    stage = project.choose(f"several stages of {file} could be that of production", by_command) if stages else last
+    targets = _targets(subject, file, is_shared)
+    stages = [each for each in rivals if each in targets]
+    if not stages and own:
+        stages = [*rivals, own]
+    elif not stages and own is not None and last in rivals and not preferred.is_for_development(last):
+        stages = [last]
+    elif not stages:
+        # A last stage that is no rival is for developers. One with a name of its own may be meant.
+        names_count = last not in rivals or preferred.is_for_production(last)
+        stages = automation.narrowed(rivals, lambda each: names_count and preferred.is_for_production(each)) or [last]
+    is_sure = not preferred.is_for_development(stages[0])
+    stage = subject.choose("stage", f"nothing shows which stage of {file} is that of production", stages, is_sure)
+    if stage != (unasked := own or last) and unasked:
+        option = f"--stage {subject.value('stage', unasked)}"
+        subject.project.pass_over([f"the stage {unasked} of {file}"], "is not built", option, matters=False)
     return "" if stage == last else stage
+
+
+def _targets(subject: _Subject, file: str, is_shared: bool) -> set[str]:
+    """Return the stages that the team builds for the image. Of a shared file, a push alone may be another image's."""
+    passages = [passage for built, passage in automation.builds(subject.project.folder) if built == file]
+    naming = [each for each in passages if images.is_named_in(subject.image, each)]
+    pushing = [] if is_shared else list(filter(automation.pushes, passages))
+    passages = automation.narrowed(naming or pushing, automation.pushes)
+    return {target.lower() for passage in passages for target in _TARGET.findall(passage)}

@@ -31,7 +31,13 @@ class Choices:
 
     @property
     def named_dockerfile(self) -> str:
-        return "" if self.dockerfile == NONE else self.dockerfile
+        return "" if self.dockerfile == NONE else self.by_service("dockerfile").get("", "")
+
+    def by_service(self, option: str) -> dict[str, str]:
+        """Return the items SERVICE=VALUE of --dockerfile or --stage. A plain value has the key ""."""
+        text: str = getattr(self, option)
+        items = [item.rpartition("=") for item in (text.split(",") if "=" in text else [text])]
+        return {service: value for service, _, value in items if value}
 
     def command(self, folder: Path) -> str:
         words = ["./slipway", "init", str(folder)]

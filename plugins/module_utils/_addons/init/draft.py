@@ -113,9 +113,9 @@ class Project:
         """Return the command of this run, with further options."""
         return replace(self.choices, **options).command(self.folder.root)
 
-    def choose(self, doubt: str, by_command: Mapping[str, _Meant], is_sure: bool = True) -> _Meant:
-        """Return the only candidate, or list the command for each. An existing score.yaml has made the choice."""
-        if (is_sure and len(by_command) == 1) or self.folder.has(FILE_NAME):
+    def choose(self, doubt: str, by_command: Mapping[str, _Meant], is_sure: bool = True, at: str = ".") -> _Meant:
+        """Return the only candidate, or list the command for each. A score.yaml in ``at`` has made the choice."""
+        if (is_sure and len(by_command) == 1) or self.folder.first(at, FILE_NAME):
             return next(iter(by_command.values()))
         raise InvalidInput("\n  ".join([f"nothing is written: {doubt}. Choose by a command:", *by_command]))
 

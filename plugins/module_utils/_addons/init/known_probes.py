@@ -69,7 +69,5 @@ def _of_spring(draft: Draft) -> str:
 def _of_a_framework(source: Source) -> str:
     if source.needs("quarkus-smallrye-health"):
         return "" if any(map(source.mentions, ("root-path", "quarkus.management"))) else "/q/health/ready"
-    if source.mentions('get "up" => "rails/health#show"'):
-        return "/up"
     declared = (re.compile(pattern).search(source.code.get(file, "")) for file, pattern in _IN_FILES.items())
     return next((f"/{route[1]}" for route in declared if route), "")

@@ -222,23 +222,30 @@ def _for_production(variants: Iterable[tuple[str, Source]]) -> list[tuple[str, S
     )
 
 
-def _values_files(folder: Folder, chart: str) -> Iterator[str]:
-    """A file outside the chart needs both a fitting name and the chart's keys, since it may be another chart's."""
+def _values_files(folder: Folder, chart: str) -> dict[str, bool]:
+    """Return each file with a fitting name or a key of the chart, and whether it is likely to be this chart's.
+
+    A file outside the chart needs both the name and mostly such keys, since it may be another chart's.
+    """
     charts = _folders_with(folder.of_operations, _CHART)
     foreign = [joined(chart, "templates"), *(other for other in charts if not _is_below(f"{chart}/", [other]))]
     defaults = below(next(iter(folder.documents(joined(chart, "values.yaml"))), None)).keys()
-    known = defaults | _keys_in_templates(folder, chart)
+    known, pipelines = defaults | _keys_in_templates(folder, chart), automation.files(folder)
+    is_likely = {}
     for file in folder.of_operations:
         path = posixpath.relpath(file, chart)
-        has_the_name = "values" in path.lower() or bool(environment(path))
         is_own = path in (_CHART, "values.yaml") or _is_below(file, foreign)
-        if not file.endswith(_YAML) or is_own or (leaves(path) and not has_the_name) or has_objects(folder, file):
+        if not file.endswith(_YAML) or is_own or has_objects(folder, file):
             continue
+        has_the_name = "values" in path.lower() or bool(environment(path))
         keys = below(next(iter(folder.documents(file)), None)).keys()
         has_the_keys = len(keys & known) * 2 > len(keys) or (not defaults and "values" in path.lower())
         is_inside = not leaves(path) and (chart != "." or "values" in path.lower())
-        if has_the_keys or (has_the_name and is_inside):
-            yield file
+        if (has_the_keys and (has_the_name or not leaves(path))) or (has_the_name and is_inside):
+            is_likely[file] = True
+        elif (has_the_name or keys & known) and file not in pipelines:
+            is_likely[file] = False
+    return is_likely
 
 
 def _keys_in_templates(folder: Folder, chart: str) -> set[str]:
@@ -249,9 +256,9 @@ def _keys_in_templates(folder: Folder, chart: str) -> set[str]:
 def _chart(folder: Folder, chart: str) -> list[Candidate]:
     """Only its exact name or the team's own command makes a file that of production. It may hold an allowlist."""
     usual, layers = Source(Tool.HELM, (chart,)), _layers(folder, chart)
-    values = list(dict.fromkeys([*_values_files(folder, chart), *(file for each in layers for file in each)]))
+    values = _values_files(folder, chart) | {file: True for each in layers for file in each}
     pairs, fitting = [], []
-    for file in values:
+    for file in [file for file, is_likely in values.items() if is_likely]:
         path = posixpath.relpath(file, chart)
         name = "" if is_aside(path) else _variant(path, posixpath.basename(chart))
         own = [each for each in layers if file in each]
@@ -259,7 +266,7 @@ def _chart(folder: Folder, chart: str) -> list[Candidate]:
             continue  # the team gives it only below other files
         pairs.append((name, replace(usual, values=own[0] if len(own) == 1 else (file,))))
         fitting += [] if is_aside(path) or is_for_another_environment(path) else pairs[-1:]
-    candidate = Candidate(chart, usual, usual, {name: source for name, source in pairs if name}, values)
+    candidate = Candidate(chart, usual, usual, {name: source for name, source in pairs if name}, list(values))
     return _with_values_of_production(candidate, _for_production(fitting), layers)
 
 

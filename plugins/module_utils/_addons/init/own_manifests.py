@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import posixpath
+import shlex
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -334,8 +335,8 @@ def _name_the_choice(draft: Draft, found: Rendered, candidate: Candidate) -> Non
         if file.endswith(files.ENDINGS) and not manifest_files.has_objects(project.folder, file):
             draft.ask(file, "the file", "is left out, because init finds no object of Kubernetes in it")
     values = {file for each in (*found.sources.values(), *candidate.variants.values()) for file in each.values}
-    unused = [file for file in candidate.values if file not in values]
-    project.pass_over(unused, "may have values for the chart, but is not read", "--values FILE,...")
+    for file in [file for file in candidate.values if file not in values]:
+        project.pass_over([file], "may have values for the chart, but is not read", f"--values {shlex.quote(file)}")
     why = "describes the pods, so no compose file or Procfile is read"
     draft.note("", source.paths[0], why, "--manifests none describes the service in score.yaml alone")
     if draft.source.below and draft.name not in images.name_of(found.image):

@@ -32,10 +32,9 @@ def is_for_development(name: str) -> bool:
     return bool(_NAMED_FOR_DEVELOPMENT.search(name))
 
 
-def stage(stages: Sequence[str]) -> str:
-    """Return the last stage that is named for production, or "". One such as `prod-deps` only prepares it."""
-    named = [name for name in stages if _NAMED_FOR_PRODUCTION.search(name) and not _OF_THE_BUILD.search(name)]
-    return named[-1] if named else ""
+def is_for_production(name: str) -> bool:
+    """A stage such as `prod-deps` only prepares that of production."""
+    return bool(_NAMED_FOR_PRODUCTION.search(name)) and not _OF_THE_BUILD.search(name)
 
 
 def rival_stages(file: parsing.File) -> list[str]:
@@ -50,15 +49,14 @@ def rival_stages(file: parsing.File) -> list[str]:
 
     def may_run(each: parsing.Stage) -> bool:
         starts = any(step.word in ("CMD", "ENTRYPOINT") for step in each.instructions)
-        is_for_production = bool(stage([each.name]))
         if each not in needed:
             extends_a_rival = each.parent is not None and each.parent not in needed and may_run(each.parent)
-            return bool(each.name) and (starts or is_for_production or extends_a_rival)
+            return bool(each.name) and (starts or is_for_production(each.name) or extends_a_rival)
         if each is last:
             return True
         stands_in_for_last = starts and is_for_developers(last.name)
         has_another_command = has_command(each) and has_command(last)
-        return each in bases and (is_for_production or stands_in_for_last or has_another_command)
+        return each in bases and (is_for_production(each.name) or stands_in_for_last or has_another_command)
 
     return [each.name for each in file.stages if may_run(each) and not is_for_developers(each.name)]
 
@@ -76,12 +74,14 @@ def env_files(project: Project, services: dict[str, Data]) -> None:
             project.notes.append(Note(place(file), file, why))
 
 
-def compose_files(project: Project) -> list[str]:
-    """Take the files of the folder, or else those of docker/."""
+def compose_files(project: Project, declared: Sequence[str]) -> list[str]:
+    """Take the files of the folder, or else those of docker/. ``declared``: that of Fly or Kamal, for --file."""
     for below in (".", "docker"):
         usual = compose.usual(project.folder, below)
-        if production := project.folder.first(below, *_COMPOSE):
-            files = [production] if _stands_alone(project.folder, production, usual[:1]) else [*usual[:1], production]
+        present = filter(None, (project.folder.first(below, name) for name in _COMPOSE))
+        if layers := [_with_its_base(project.folder, file, usual[:1]) for file in present]:
+            by_command = {project.command(file=[*declared, *each]): each for each in layers}
+            files = project.choose("several compose files are named for production", by_command)
         else:
             files = usual[:1] if _only_develops(project.folder, usual) else usual
         if usual and files != usual:
@@ -93,14 +93,14 @@ def compose_files(project: Project) -> list[str]:
     return []
 
 
-def _stands_alone(folder: Folder, file: str, usual: list[str]) -> bool:
-    """Tell a whole application from a file that only changes the usual one."""
+def _with_its_base(folder: Folder, file: str, usual: list[str]) -> list[str]:
+    """A whole application stands alone. Any other file only changes the usual one."""
     if not usual:
-        return True
+        return [file]
     own, base = (compose.read(folder, [name], (), Passwords()).services for name in (file, usual[0]))
     needed = {name for service in own.values() for name in service.get("depends_on", {})}
     is_whole = needed <= own.keys() and all(service.keys() & {"image", "build"} for service in own.values())
-    return is_whole and _parts(base) <= _parts(own)
+    return [file] if is_whole and _parts(base) <= _parts(own) else [*usual, file]
 
 
 def _parts(services: dict[str, Data]) -> set[str]:

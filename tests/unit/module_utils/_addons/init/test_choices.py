@@ -112,6 +112,75 @@ def test_the_stage(tmp_path, dockerfile, evidence, expected):
     assert [result.get("build", {}).get("target") for result in results] == expected
 
 
+def staged(*names):
+    return "".join(DOCKERFILE.replace("slim", f"slim AS {name}") for name in names)
+
+
+@pytest.mark.parametrize(
+    ("dockerfile", "evidence", "expected"),
+    [
+        (staged("web", "jobs"), composed(), [None]),
+        (staged("web", "jobs"), composed() | pipeline(target="web"), ["web"]),
+        (staged("web", "jobs"), composed(target="jobs") | pipeline(target="web"), ["jobs"]),
+        (staged("app", "dev"), composed(), ["app"]),
+        (staged("prod-web", "prod-jobs", "dev"), composed(), ["prod-web", "prod-jobs"]),
+        (staged("prod-web", "prod-jobs"), {}, ["prod-web", "prod-jobs"]),
+        (staged("production", "dev"), composed(target="dev"), ["production", "dev"]),
+        (staged("live", "production", "dev"), composed(target="dev") | pipeline(target="live"), ["live"]),
+        (staged("dev"), composed(), ["dev"]),
+    ],
+)
+def test_no_name_decides_between_the_stages_of_a_service(tmp_path, dockerfile, evidence, expected):
+    results = outcomes(tmp_path, {"Dockerfile": dockerfile} | evidence)
+    assert [result.get("build", {}).get("target") for result in results] == expected
+
+
+@pytest.mark.parametrize(
+    ("own", "other"),
+    [("Dockerfile", "Dockerfile.prod"), ("a/Dockerfile.dev", "a/Dockerfile"), ("dev/Dockerfile", "prod/Dockerfile")],
+)
+def test_the_dockerfile_of_a_service_follows_the_pipeline_or_is_a_choice(tmp_path, own, other):
+    files = {"compose.yaml": {"services": {"web": {"build": {"dockerfile": own}}}}}
+    files |= dict.fromkeys((own, other), DOCKERFILE)
+    for evidence, expected in (({}, [other, own]), (pipeline(file=other), [other])):
+        results = outcomes(tmp_path, files | evidence)
+        assert [result.get("build", {}).get("containerfile", "Dockerfile") for result in results] == expected
+        assert not any("questions" in result for result in results)
+
+
+def test_each_service_gets_a_choice_of_its_own(tmp_path):
+    services = {name: {"build": {"context": name, "dockerfile": "Dockerfile.dev"}} for name in ("api", "web")}
+    files = {f"{name}/Dockerfile.dev": DOCKERFILE for name in services} | {"compose.yaml": {"services": services}}
+    files |= {"api/Dockerfile": staged("one", "two"), "web/Dockerfile": staged("one", "two")}
+    app, options = Application.of(tmp_path, files).init(), []
+    for line in (1, 1, 1, 2):
+        options = shlex.split(app.said.splitlines()[line])[3:]
+        app.init(*options)
+    builds = [app.score(name)["metadata"]["slipway"]["build"] for name in services]
+    assert builds == [{"target": "one"}, {"target": "two"}]
+    assert all("Nothing changed" in app.init(*again).said for again in (options, ()))
+    assert "name one of api, web" in app.init("--stage", "ap=one").said
+
+
+def test_several_compose_files_for_production_are_a_choice(tmp_path):
+    builds = {"compose.prod.yaml": "web", "docker-compose.production.yml": "jobs"}
+    files = {file: composed(target=target)["compose.yaml"] for file, target in builds.items()}
+    results = outcomes(tmp_path, files | {"Dockerfile": TWO_PROGRAMS})
+    assert [result["build"]["target"] for result in results] == ["web", "jobs"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+def test_each_values_file_that_is_passed_over_is_named_with_its_option(tmp_path):
+    candidates = {"ops/live.yaml": "open: false\na: 1\nb: 2", "ops/values-prod.yaml": "a: 1"}
+    others = {"mkdocs.yml": "site_name: a", "compose.prod.yaml": composed()["compose.yaml"]}
+    app = Application.of(tmp_path, CHART | candidates | others).init()
+    assert sorted(re.findall(r"repeat init with --values (\S+)", app.said)) == list(candidates)
+    (tmp_path / "shop/score.yaml").unlink()
+    written = app.init("--values", "ops/live.yaml").score()["metadata"]["slipway"]["manifests"]
+    assert written["variants"]["prod"]["values"] == ["ops/live.yaml"]
+
+
 def test_each_file_that_defines_the_same_deployment_is_a_choice(tmp_path):
     files = {f"k8s/{name}.yaml": text(deployment()) for name in "ab"} | {"k8s/service.yaml": text(service())}
     chosen = [result["manifests"]["files"] for result in outcomes(tmp_path, files | {"Dockerfile": DOCKERFILE})]

@@ -402,6 +402,8 @@ def test_a_value_that_still_names_a_removed_service(tmp_path, value, is_named):
     [
         ({"main.py": 'app = FastAPI()\n@app.get("/healthz")\n'}, "/healthz"),
         ({"a.js": "const router = express.Router()\nrouter.get('/health', a)\n"}, None),
+        ({"config/routes.rb": '  get "up" => "rails/health#show"\n'}, "/up"),
+        ({"config/routes.rb": '  # get "up" => "rails/health#show"\n'}, None),
         ({"bootstrap/app.php": "->withRouting(\n  health: '/up',\n)"}, "/up"),
     ],
 )

@@ -71,7 +71,6 @@ DOUBTS = [
     ("debug", {"settings.py": "import os\nDEBUG = True\n"}),
     ("debug", {"settings.py": 'DEBUG = os.environ.get("A_DEBUG", "") != "False"'}),
     ("debug", {"settings/dev.py": "DEBUG = True", "wsgi.py": '"shop.settings.dev"'}),
-    ("debug", compose() | {"Dockerfile.prod": DOCKERFILE}),
     ("keys", {"settings.py": 'SECRET_KEY = "hunter22"'}),
     ("keys", {"a.js": 'const a = process.env.SHOP_SECRET || "hunter22"'}),
     ("keys", {"application.properties": "jwt.secret=hunter22"}),

@@ -168,11 +168,6 @@ def test_production_comes_first(tmp_path, files, line):
     assert line in (tmp_path / "shop/score.yaml").read_text()
 
 
-def test_the_question_about_a_stage_offers_that_for_production(tmp_path):
-    app = init(tmp_path, compose(web=WEB | {"build": {"target": "dev"}}) | {"Dockerfile": STAGES})
-    assert "add {metadata: {slipway: {build: {target: production}}}}" in app.said
-
-
 def test_prismas_settings_name_its_schema(tmp_path):
     config = 'defineConfig({schema: "db/schema", datasource: {url: env("STORE")}})'
     app = init(tmp_path, {"db/schema/base.prisma": SCHEMA, "prisma.config.ts": config})

@@ -317,18 +317,6 @@ def test_an_entry_script_in_another_language_is_left_out(tmp_path):
     assert (app.score()["containers"]["web"]["command"], topics(app)) == (["gunicorn", "a"], ["data"])
 
 
-@pytest.mark.parametrize(
-    ("chosen", "other"),
-    [("Dockerfile", "Dockerfile.prod"), ("a/Dockerfile.dev", "a/Dockerfile"), ("dev/Dockerfile", "prod/Dockerfile")],
-)
-def test_the_option_for_the_dockerfile_of_production_settles_its_question(tmp_path, chosen, other):
-    web = WEB | {"build": {"context": ".", "dockerfile": chosen}}
-    app = init(tmp_path, compose(web=web) | dict.fromkeys((chosen, other), DOCKERFILE))
-    options = re.search(r"--dockerfile \S+", asked(app)[0].answers[0].do)[0].split()
-    (tmp_path / "shop/score.yaml").unlink()
-    assert asked(app.init(*options)) == []
-
-
 @pytest.mark.parametrize("line", ["python manage.py migrate shop zero", "VERSION=0 bundle exec rake db:migrate"])
 def test_the_evidence_has_the_whole_command(tmp_path, line):
     assert doubts(tmp_path, line) == [line]
