@@ -56,7 +56,7 @@ _REPLACED = ("Namespace", "PersistentVolume", "ServiceMonitor", "PodMonitor", "C
 def describe(project: Project, name: str) -> Draft | None:
     """Return None if the folder has no manifests for its program."""
     candidate = _candidate(project, name)
-    found = candidate and shared_manifests.read(project, candidate, name, project.choices.image)
+    found = candidate and shared_manifests.read(project, candidate, name)
     if not candidate or not found:
         if path := project.choices.manifests:
             raise InvalidInput(f"{path} has no Deployment or StatefulSet; {rendered.OTHER_FILES}")

@@ -30,7 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.v
 class Plan:
     """``new``: texts by path, in the order in which to write them. ``kept``: files that exist.
 
-    ``edit``: the inventory's file and its new text. ``by_hand``: the items that could not be added to it.
+    ``edit``: the inventory's file and its new text. Without it, people add the ``items``.
     ``drafts``: the services whose score.yaml is that of init.
     """
 
@@ -38,7 +38,6 @@ class Plan:
     kept: list[Path]
     items: list[Data]
     edit: tuple[Path, str] | None
-    by_hand: list[Data]
     notes: list[Note]
     drafts: list[Draft]
 
@@ -116,7 +115,6 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         [folder.path(joined(each.folder, FILE_NAME)) for each in old],
         missing,
         (listing.path, text) if listing and text else None,
-        [] if text else missing,
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
         same,
     )

@@ -15,12 +15,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 
 
-def read(project: Project, candidate: Candidate, name: str, image: str) -> Rendered | None:
-    """Render the files. ``image``: that of the option --image."""
-    found = rendered.read(project, candidate, name, name, image)
+def read(project: Project, candidate: Candidate, name: str) -> Rendered | None:
+    found = rendered.read(project, candidate, name, name, project.choices.image)
     if not found or not found.is_shared:
         return found
-    image = image or _image_named_like(project, name, found.own_images)
+    image = project.choices.image or _image_named_like(project, name, found.own_images)
     return rendered.read(project, candidate, name, _release(project, candidate) or name, image)
 
 

@@ -94,7 +94,7 @@ def _files(found: plan.Plan, environment: str, check: bool) -> Iterator[str]:
     if found.edit:
         names = ", ".join(each["name"] for each in found.items)
         yield f"{'Would add' if check else 'Added'} {names} to {_short(found.edit[0])}:"
-    elif found.by_hand:
+    elif found.items:
         yield f"Add these lines to {inventory.KEY} in the inventory of {environment}; init can't do that safely there:"
     yield from inventory.lines(found.items)
 
