@@ -69,9 +69,11 @@ def deployments(folder: Folder) -> list[str]:
 
 
 def files(folder: Folder) -> set[str]:
-    """Return the files that build a Dockerfile, or deploy."""
+    """Return the files that build a Dockerfile or deploy, and the pipelines in the same hidden folder as one."""
     passages = [*(passage for file, passage in builds(folder) if file), *deployments(folder)]
-    return {place(passage).partition(" ")[0] for passage in passages}
+    acting = {place(passage).partition(" ")[0] for passage in passages}
+    homes = {posixpath.dirname(file) for file in acting if re.fullmatch(r"\..+/.+\.ya?ml", file)}
+    return acting | {file for file in folder.of_operations if posixpath.dirname(file) in homes}
 
 
 def words(passage: str) -> list[str]:

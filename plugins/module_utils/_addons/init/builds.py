@@ -76,7 +76,8 @@ def of_services(project: Project, groups: Sequence[Group], name: str) -> None:
         context = first.main["build"]["context"]
         if file := _dockerfile_of_service(subject, own, context, files):
             chosen = {"dockerfile": posixpath.relpath(f"/{file}", f"/{context}")} if file != own else {}
-            chosen["target"] = _stage(subject, file, target if file == own else None, files.count(own) > 1)
+            still_fits = file == own or _parsed(project, file).stage(target)
+            chosen["target"] = _stage(subject, file, target if still_fits else None, files.count(own) > 1)
             for group in (first, *others):
                 group.main["build"] |= chosen
 
@@ -137,7 +138,7 @@ def _dockerfile_of_service(subject: _Subject, own: str, context: str, taken: Seq
 
     if given not in ("", NONE) and (is_inside(given) or given != subject.project.choices.named_dockerfile):
         return given
-    if not own or not folder.is_file(own):
+    if not own or not is_inside(own) or not folder.is_file(own):
         return own
     others = [file for file in _candidates(folder) if is_inside(file) and file not in taken]
     beside = [file for file in others if posixpath.dirname(file) == posixpath.dirname(own)]
@@ -172,7 +173,7 @@ def _is_named_like(file: str, image: str) -> bool:
 
 
 def _context(folder: Folder, file: str, named: str = "") -> str:
-    """Tell by the paths that it copies. If both folders have them, the one with a program counts, or else ``named``."""
+    """Tell by the paths that it copies. If both folders have them, one with a program counts, or else ``named``."""
     copied: list[str] = []
     with suppress(InvalidInput):  # a file that is not built may have any text
         stages = parsing.parse(folder.glance(file), file, {}).stages
@@ -205,33 +206,43 @@ def _command(project: Project, file: str, own_images: Sequence[str]) -> str:
     return choices.command(root / context)
 
 
+def _parsed(project: Project, file: str) -> parsing.File:
+    return parsing.parse(project.folder.text(file), file, {})
+
+
 def _stage(subject: _Subject, file: str, own: str | None = None, is_shared: bool = False) -> str:
     """Return "" for the last stage, which a build takes unasked.
 
     ``own``: the `target` of a service that builds the file, or "". ``is_shared``: another service has another one.
     """
-    parsed, given = parsing.parse(subject.project.folder.text(file), file, {}), subject.given("stage")
+    parsed, given = _parsed(subject.project, file), subject.given("stage")
     if given and (parsed.stage(given) or given != subject.project.choices.by_service("stage").get("")):
         return given
-    if not parsed.stages or (own and not preferred.is_for_development(own)):
+    is_doubted = own and preferred.is_for_development(own) and parsed.stage(own)
+    if not parsed.stages or (own and not is_doubted):
         return own or ""
     last, rivals = parsed.stages[-1].name, preferred.rival_stages(parsed)
     targets = _targets(subject, file, is_shared)
-    stages = [each for each in rivals if each in targets]
-    if not stages and own:
-        stages = [*rivals, own]
-    elif not stages and own is not None and last in rivals and not preferred.is_for_development(last):
-        stages = [last]
-    elif not stages:
-        # A last stage that is no rival is for developers. One with a name of its own may be meant.
-        names_count = last not in rivals or preferred.is_for_production(last)
-        stages = automation.narrowed(rivals, lambda each: names_count and preferred.is_for_production(each)) or [last]
+    stages = [each for each in rivals if each in targets] or _possible_stages(parsed, rivals, own)
     is_sure = not preferred.is_for_development(stages[0])
     stage = subject.choose("stage", f"nothing shows which stage of {file} is that of production", stages, is_sure)
     if stage != (unasked := own or last) and unasked:
         option = f"--stage {subject.value('stage', unasked)}"
         subject.project.pass_over([f"the stage {unasked} of {file}"], "is not built", option, matters=False)
     return "" if stage == last else stage
+
+
+def _possible_stages(parsed: parsing.File, rivals: Sequence[str], own: str | None) -> list[str]:
+    """Return the candidates if no build tells. A stage without a name goes by its number."""
+    last = parsed.stages[-1]
+    if own:
+        return [*(name or str(last.number) for name in rivals), own]
+    is_built_anyway = own is not None and last.name in rivals and not preferred.is_for_development(last.name)
+    if is_built_anyway or not last.name or not rivals:
+        return [last.name]
+    # A last stage that is no rival is for developers. One with a name of its own may be meant.
+    names_count = last.name not in rivals or preferred.is_for_production(last.name)
+    return automation.narrowed(rivals, lambda name: names_count and preferred.is_for_production(name))
 
 
 def _targets(subject: _Subject, file: str, is_shared: bool) -> set[str]:

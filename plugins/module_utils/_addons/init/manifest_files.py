@@ -243,7 +243,7 @@ def _values_files(folder: Folder, chart: str) -> dict[str, bool]:
         is_inside = not leaves(path) and (chart != "." or "values" in path.lower())
         if (has_the_keys and (has_the_name or not leaves(path))) or (has_the_name and is_inside):
             is_likely[file] = True
-        elif (has_the_name or keys & known) and file not in pipelines:
+        elif "values" in path.lower() or ((has_the_name or keys & known) and file not in pipelines):
             is_likely[file] = False
     return is_likely
 

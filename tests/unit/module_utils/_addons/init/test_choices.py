@@ -128,6 +128,8 @@ def staged(*names):
         (staged("production", "dev"), composed(target="dev"), ["production", "dev"]),
         (staged("live", "production", "dev"), composed(target="dev") | pipeline(target="live"), ["live"]),
         (staged("dev"), composed(), ["dev"]),
+        (staged("web") + DOCKERFILE, {}, [None]),
+        (staged("dev") + DOCKERFILE, composed(target="dev"), ["1", "dev"]),
     ],
 )
 def test_no_name_decides_between_the_stages_of_a_service(tmp_path, dockerfile, evidence, expected):
@@ -146,6 +148,15 @@ def test_the_dockerfile_of_a_service_follows_the_pipeline_or_is_a_choice(tmp_pat
         results = outcomes(tmp_path, files | evidence)
         assert [result.get("build", {}).get("containerfile", "Dockerfile") for result in results] == expected
         assert not any("questions" in result for result in results)
+
+
+@pytest.mark.parametrize(
+    ("build", "error"),
+    [({"target": "dev"}, "has no stage `dev`"), ({"context": "a", "dockerfile": "../dev.Dockerfile"}, "is outside")],
+)
+def test_a_build_that_cannot_work_is_no_choice(tmp_path, build, error):
+    files = dict.fromkeys(["Dockerfile", "dev.Dockerfile", "a/Dockerfile"], DOCKERFILE)
+    assert error in Application.of(tmp_path, files | composed(**build)).init().said
 
 
 def test_each_service_gets_a_choice_of_its_own(tmp_path):
@@ -174,6 +185,7 @@ def test_several_compose_files_for_production_are_a_choice(tmp_path):
 def test_each_values_file_that_is_passed_over_is_named_with_its_option(tmp_path):
     candidates = {"ops/live.yaml": "open: false\na: 1\nb: 2", "ops/values-prod.yaml": "a: 1"}
     others = {"mkdocs.yml": "site_name: a", "compose.prod.yaml": composed()["compose.yaml"]}
+    others |= pipeline() | {".github/workflows/lint.yml": "open: 1\njobs: {}"}
     app = Application.of(tmp_path, CHART | candidates | others).init()
     assert sorted(re.findall(r"repeat init with --values (\S+)", app.said)) == list(candidates)
     (tmp_path / "shop/score.yaml").unlink()
