@@ -145,6 +145,7 @@ suites:
   unit-release:
     slow:
       - benchmarks/load
+      - benchmarks/path
       - tests/unit/module_utils/_clients/k8s
       - tests/unit/module_utils/_data/orphans
       - tests/unit/module_utils/_data/postgres
