@@ -7,7 +7,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
-from math import ceil
+from functools import cache
+from math import ceil, lcm
 
 from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.estimate.line import Line, line, total
 from ansible_collections.slipway.platform.plugins.module_utils._addons.costs.estimate.prices import known
@@ -87,12 +88,22 @@ def _count(kind: _Type, pods: Sequence[Pods], zones: int) -> int | None:
     if any(each.cpu > kind.cpu or each.memory > kind.memory for each in pods):
         return None
     spread = min(zones, max((each.count for each in pods), default=0))
-    # If a node holds three and a half pods of a kind, each pod takes a third of it. Kinds share nodes.
-    cpu = sum((Fraction(each.count, kind.cpu // each.cpu) for each in pods if each.cpu), Fraction(0))
-    memory = sum((Fraction(each.count, kind.memory // each.memory) for each in pods if each.memory), Fraction(0))
-    return max(spread, ceil(cpu), ceil(memory))
+    by_cpu = _filled([(each.count, kind.cpu // each.cpu) for each in pods if each.cpu])
+    by_memory = _filled([(each.count, kind.memory // each.memory) for each in pods if each.memory])
+    return max(spread, by_cpu, by_memory)
 
 
+def _filled(kinds: Sequence[tuple[int, int]]) -> int:
+    """Return the number of nodes for kinds of pods, given the count of each and how many of it fit on a node.
+
+    If a node holds three and a half pods of a kind, each pod takes a third of it. Kinds share nodes.
+    """
+    whole = lcm(*[fitting for _, fitting in kinds])
+    taken = sum([count * (whole // fitting) for count, fitting in kinds])
+    return ceil(Fraction(taken, whole))
+
+
+@cache
 def _types() -> list[_Type]:
     return [_left(f"{family}.{size}", cpus, cpus * _GIB_FOR_A_CPU[family[0]]) for family in _FAMILIES for size, cpus in _CPUS.items()]
 
