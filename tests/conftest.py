@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import gc
 import hashlib
+import importlib
 import os
 import secrets
 import sys
@@ -26,6 +27,7 @@ sys.path += [str(CHECKOUT), str(CHECKOUT / "scripts")]
 # Ansible's loader can't find plugins in a collection that Python imported without it. So it is here before any test is, and imports the collection for
 # every test, as it does in a run.
 init_plugin_loader([str(CHECKOUT / "collections")])
+importlib.import_module("ansible_collections.slipway.platform.plugins.plugin_utils._bytecode").keep()
 
 # The first urlopen() of a process keeps the proxies that it finds then: those of one test, for all tests after it.
 urllib.request.install_opener(urllib.request.build_opener(urllib.request.ProxyHandler({})))

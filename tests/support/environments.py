@@ -45,7 +45,9 @@ class Environment:
         """All that the role gets: of the inventory what has its prefix, and what playbooks/tasks says over it."""
         [task] = [each for each in load_yaml(PLAYBOOKS / f"tasks/{role}.yml") if each.keys() & {"ansible.builtin.include_role", "ansible.builtin.import_role"}]
         own = {name: value for name, value in self._variables.items() if name.startswith(f"{role}_")}
-        return {name: self.evaluated(value) for name, value in (own | trusted(task["vars"])).items()}
+        inside = copy.copy(self)
+        inside._variables = self._variables | {"slipway": self.of("slipway")}  # or each input would compute it anew
+        return {name: inside.evaluated(value) for name, value in (own | trusted(task["vars"])).items()}
 
     def role(self, role: str, name: str, **learned: Any) -> Any:
         """Evaluate a role's variable with all of the role's inputs."""

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
@@ -29,7 +30,12 @@ def brought_in(path: Path, task: dict) -> list[Path]:
         return []
     name = written(task).replace(FOLDER, str(PLAYBOOKS / "tasks"))
     names = [name.replace(_SERVER, kind) for kind in SERVERS] if _SERVER in name else [name]
-    return [(path.parent / name).resolve() for name in names]
+    return [_resolved(path.parent, name) for name in names]
+
+
+@cache
+def _resolved(folder: Path, name: str) -> Path:
+    return (folder / name).resolve()
 
 
 def role_of(task: dict) -> dict:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import ast
 import importlib
+import pickle
 import re
 import subprocess
 from collections.abc import Iterator
@@ -21,6 +22,7 @@ CORE = PLUGINS / "module_utils"
 DOCUMENTATION_NAMES = {"DOCUMENTATION", "EXAMPLES", "RETURN"}
 
 
+@cache
 def relative(path: Path) -> str:
     return path.relative_to(CHECKOUT).as_posix()
 
@@ -73,10 +75,23 @@ def parse(path: Path) -> ast.Module:
     return ast.parse(path.read_text(), filename=str(path))
 
 
+@cache
+def nodes(path: Path) -> tuple[ast.AST, ...]:
+    """Return all nodes of a file. Walking takes as long as parsing, and many rules read the whole core."""
+    return tuple(ast.walk(parse(path)))
+
+
+def dotted(node: ast.expr) -> str:
+    """Return a name such as ``time.sleep``, far sooner than ``ast.unparse``. A part that is no name becomes "?"."""
+    if isinstance(node, ast.Attribute):
+        return f"{dotted(node.value)}.{node.attr}"
+    return node.id if isinstance(node, ast.Name) else "?"
+
+
 def code_lines(path: Path) -> int:
     """Lines that do something: no blank ones, no comments, no docstrings, no DOCUMENTATION."""
     said: set[int] = set()
-    for node in ast.walk(parse(path)):
+    for node in nodes(path):
         documentation = isinstance(node, ast.Assign) and {ast.unparse(target) for target in node.targets} & DOCUMENTATION_NAMES
         docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant) and isinstance(node.value.value, str)
         if documentation or docstring:
@@ -91,7 +106,13 @@ def parse_yaml(text: str) -> Any:
 
 
 def load_yaml(path: Path) -> Any:
-    return parse_yaml(path.read_text())
+    """Return a value that the caller may change. Each text is parsed once."""
+    return pickle.loads(_pickled(path.read_text()))
+
+
+@cache
+def _pickled(text: str) -> bytes:
+    return pickle.dumps(parse_yaml(text))
 
 
 def plugin(kind: str, name: str) -> Any:

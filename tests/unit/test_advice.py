@@ -9,7 +9,7 @@ import re
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import hints
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS
-from support.tree import CHECKOUT, parse, python_files, relative
+from support.tree import CHECKOUT, nodes, python_files, relative
 
 # vars.yml is no playbook, and deploy.yml is also the name of Kamal's settings.
 OTHER_FILES = {"vars.yml", "deploy.yml"}
@@ -34,9 +34,8 @@ READ_WITHOUT_VERB = (
 
 def texts_of(source):
     """Yield each text in the code, but for docstrings."""
-    nodes = list(ast.walk(parse(source)))
-    docstrings = {statement.value for statement in nodes if isinstance(statement, ast.Expr)}
-    for node in nodes:
+    docstrings = {statement.value for statement in nodes(source) if isinstance(statement, ast.Expr)}
+    for node in nodes(source):
         if isinstance(node, ast.Constant) and isinstance(node.value, str) and node not in docstrings:
             yield node
 

@@ -9,11 +9,11 @@ import inspect
 import re
 import sys
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 import jinja2
 import jinja2.meta
-import yaml
 from radon.visitors import ComplexityVisitor
 from support.rules import for_all
 from support.tree import (
@@ -22,7 +22,10 @@ from support.tree import (
     PLUGINS,
     action_names,
     code_lines,
+    dotted,
+    load_yaml,
     module_names,
+    nodes,
     package_of,
     parse,
     plugin,
@@ -60,8 +63,8 @@ def test_time_is_an_argument() -> None:
     found = [
         f"{relative(path)}:{node.lineno} calls {ast.unparse(node.func)}()"
         for path in CORE_FILES
-        for node in ast.walk(parse(path))
-        if isinstance(node, ast.Call) and ast.unparse(node.func) in ("time.sleep", "sleep_for", "datetime.utcnow", "datetime.datetime.utcnow")
+        for node in nodes(path)
+        if isinstance(node, ast.Call) and dotted(node.func) in ("time.sleep", "sleep_for", "datetime.utcnow", "datetime.datetime.utcnow")
     ]
     assert not found, f"{', '.join(found)}: take sleep and clock as arguments, so that tests neither wait nor depend on the date"
 
@@ -71,8 +74,8 @@ LOOSE_END = re.compile(r"(?:[^\\$\[]|\\.|\[(?:\\.|[^\]\\])*\])*\$", re.DOTALL)
 
 
 def loose_ends(path: Path) -> Iterator[str]:
-    for node in ast.walk(parse(path)):
-        if isinstance(node, ast.Call) and re.fullmatch(r"re\.[a-z]+", ast.unparse(node.func)) and "MULTILINE" not in ast.unparse(node):
+    for node in nodes(path):
+        if isinstance(node, ast.Call) and re.fullmatch(r"re\.[a-z]+", dotted(node.func)) and "MULTILINE" not in ast.unparse(node):
             texts = [part.value for part in ast.walk(node.args[0]) if isinstance(part, ast.Constant)]
             named = isinstance(node.args[0], ast.Name) and ast.unparse(node.func) in ("re.match", "re.search")
             if named or any(LOOSE_END.match(text if isinstance(text, str) else text.decode("latin-1")) for text in texts if isinstance(text, str | bytes)):
@@ -88,7 +91,8 @@ def test_expressions_end_where_the_text_ends() -> None:
 
 
 def longer_than(most: int, paths: list[Path]) -> list[str]:
-    return [f"{relative(path)} has {lines} lines of code" for path in paths if (lines := code_lines(path)) > most]
+    long = [path for path in paths if len(path.read_text().splitlines()) > most]
+    return [f"{relative(path)} has {lines} lines of code" for path in long if (lines := code_lines(path)) > most]
 
 
 def test_files_are_short() -> None:
@@ -99,7 +103,7 @@ def test_files_are_short() -> None:
 def test_functions_are_short() -> None:
     found = []
     for path in [path for path in python_files("plugins", "simulator") if "doc_fragments" not in path.parts]:
-        for node in ast.walk(parse(path)):
+        for node in nodes(path):
             if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
                 docstring = ast.get_docstring(node, clean=False)
                 lines = (node.end_lineno or node.lineno) - node.lineno + 1 - (docstring.count("\n") + 1 if docstring else 0)
@@ -184,7 +188,7 @@ def test_nothing_is_latest() -> None:
         f"{relative(path)}:{number}"
         for path, text in texts("roles", "plugins", "playbooks", "inventories", "molecule", "examples", "scripts")
         for number, line in enumerate(text.splitlines(), 1)
-        if pattern.search(line)
+        if "latest" in line and pattern.search(line)
     ]
     assert not found, f"{', '.join(found)}: name a version and a digest; what is latest tomorrow is not what was tested"
 
@@ -243,7 +247,10 @@ def expressions(value: object, key: str = "") -> Iterator[str]:
         yield "{{ " + value + " }}" if key in BARE and "{{" not in value else value
 
 
+@cache
 def read_variables(text: str) -> set[str]:
+    if "{" not in text:
+        return set()
     environment = jinja2.Environment(autoescape=False, extensions=["jinja2.ext.do"])
     return set(jinja2.meta.find_undeclared_variables(environment.parse(_without_unknown_plugins(text, environment))))
 
@@ -265,7 +272,7 @@ def test_a_role_reads_only_its_own_variables(role: str) -> None:
         folder = path.relative_to(ROLES / role).parts[0]
         if not path.is_file() or folder not in ("defaults", "vars", "tasks", "templates", "handlers"):
             continue
-        texts_of_file = [path.read_text()] if path.suffix == ".j2" else expressions(yaml.safe_load(path.read_text()))
+        texts_of_file = [path.read_text()] if path.suffix == ".j2" else expressions(load_yaml(path))
         names = {name for text in texts_of_file for name in read_variables(text)}
         found += [f"{path.relative_to(ROLES)} reads {name}" for name in sorted(names) if not own.match(name) and not MAGIC.match(name)]
     assert not found, f"{'; '.join(found)}: make it an input ({role}_...) that the playbook fills, or a value of its own (__{role}_...)"
@@ -282,6 +289,6 @@ def test_a_role_stands_alone(role: str) -> None:
     for path, text in texts(f"roles/{role}/"):
         found += [f"{relative(path)} reads {folder}" for folder in ("inventories/", "molecule/") if folder in text and path.suffix != ".md"]
     meta = ROLES / role / "meta/main.yml"
-    if meta.exists() and (yaml.safe_load(meta.read_text()) or {}).get("dependencies"):
+    if meta.exists() and (load_yaml(meta) or {}).get("dependencies"):
         found.append("meta/main.yml has dependencies")
     assert not found, f"{'; '.join(found)}: a role works on what it is given, on localhost, without another role; playbooks put roles together"

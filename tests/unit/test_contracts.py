@@ -11,7 +11,6 @@ from typing import Any
 
 import jsonschema
 import pytest
-import yaml
 from ansible.plugins.loader import fragment_loader
 from ansible.utils.plugin_docs import add_fragments, get_docstring
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
@@ -25,6 +24,7 @@ from support.tree import (
     documentation,
     load_yaml,
     module_names,
+    parse_yaml,
     plugin,
     role_names,
     step_names,
@@ -525,7 +525,7 @@ def test_a_module_documents_itself(name: str) -> None:
     background = document["attributes"].get("async", {}).get("support") == "full"
     problems += [] if background == plugin("action", name).ActionModule._supports_async else ["the attribute async differs from the action"]
     problems += [f"module is {document.get('module')}"] if document.get("module") != name else []
-    examples = yaml.safe_load(module.EXAMPLES) or []
+    examples = parse_yaml(module.EXAMPLES) or []
     used = {key for task in examples for key in task if "." in key}
     problems += [] if f"slipway.platform.{name}" in used else [f"no example calls slipway.platform.{name}"]
     problems += [f"example {task} has no name" for task in examples if "name" not in task]
@@ -533,6 +533,6 @@ def test_a_module_documents_itself(name: str) -> None:
     problems += [
         f"an example gives {option}, which is no option" for task in examples for option in task.get(f"slipway.platform.{name}") or {} if option not in taken
     ]
-    returned = yaml.safe_load(module.RETURN) or {}
+    returned = parse_yaml(module.RETURN) or {}
     problems += [f"RETURN: {key} lacks {part}" for key, value in returned.items() for part in ("description", "returned", "type") if part not in value]
     assert not problems, f"{name}: " + "; ".join(problems)

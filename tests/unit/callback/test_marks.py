@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import changes, lines
-from support.tree import CHECKOUT, CORE, parse, relative, tasks_of
+from support.tree import CHECKOUT, CORE, nodes, relative, tasks_of
 
 WOULD = re.compile(r"\b[Ww]ould\b")
 MARKS = ("CheckModeMessage", "check_mode_message_if", "Passing")
@@ -52,7 +52,7 @@ def test_progress_that_says_would_is_marked() -> None:
         f"{relative(path)}:{node.lineno}"
         for path in sorted(CORE.rglob("*.py"))
         if re.search(r"progress\(.*[Ww]ould", path.read_text())
-        for node in ast.walk(parse(path))
+        for node in nodes(path)
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith("progress") and says_would_unmarked(node)
     ]
     assert not offenders, f"{', '.join(offenders)}: wrap the line in CheckModeMessage"

@@ -14,7 +14,7 @@ import botocore.session
 import pytest
 from botocore.exceptions import ClientError
 from support.aws import running
-from support.tree import CHECKOUT, CORE, load_yaml, parse
+from support.tree import CHECKOUT, CORE, load_yaml, nodes
 
 from simulator import actions, playbook
 from simulator.actions import Need
@@ -78,7 +78,7 @@ def called():
     for path in CORE.rglob("*.py"):
         if not re.search(r"\._(clients|infra)\.aws\b", path.read_text()) or path.parent.name == "sweep":
             continue
-        for node in ast.walk(parse(path)):
+        for node in nodes(path):
             if isinstance(node, ast.Constant) and isinstance(node.value, str):
                 words[path.parent].add(node.value.replace("_", ""))
             elif isinstance(node, ast.JoinedStr):

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import limits
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import Limit, Unreadable
-from support.tree import parse, python_files, relative
+from support.tree import dotted, nodes, python_files, relative
 
 SMALL = Limit("note", 10, "write less", 5)
 
@@ -60,7 +60,7 @@ def test_whoever_parses_has_a_limit() -> None:
         f"{relative(path)}:{node.lineno}"
         for path in python_files("plugins")
         if not relative(path).endswith(("_base/limits.py", "_base/yaml.py", *ALONE))
-        for node in ast.walk(parse(path))
-        if isinstance(node, ast.Call) and ast.unparse(node.func) in PARSERS and not ast.unparse(node.args[0]).startswith("json.dumps(")
+        for node in nodes(path)
+        if isinstance(node, ast.Call) and dotted(node.func) in PARSERS and not ast.unparse(node.args[0]).startswith("json.dumps(")
     ]
     assert not found, f"{', '.join(found)}: use read_json of _base/limits.py, or read_one or read_all of _base/yaml.py"
