@@ -35,6 +35,9 @@ urllib.request.install_opener(urllib.request.build_opener(urllib.request.ProxyHa
 # Each look for garbage walks through all tests and AWS's models.
 gc.set_threshold(50_000)
 
+# No test outlives a power failure, and waiting for the disk doubles the cost of writing a project.
+os.fsync = os.fstat
+
 # Tests look for tasks and their results in the output of a run. Those of the short output choose it.
 os.environ["SLIPWAY_OUTPUT"] = "ansible"
 
