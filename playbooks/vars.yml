@@ -3,7 +3,7 @@
 slipway: "{{ lookup('slipway.platform.environment') }}"
 
 # Files of tasks name each other by absolute paths. Ansible would also look for a relative one among the user's files.
-__tasks: "{{ lookup('slipway.platform.environment', 'tasks') }}"
+__tasks: "{{ lookup('slipway.platform.tasks_folder') }}"
 
 # The acting host may be one of the team's servers. It only lends its variables: every task runs on the controller.
 ansible_connection: local

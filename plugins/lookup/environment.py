@@ -13,7 +13,6 @@ description:
   - It is the same in every playbook.
   - With the term V(claims) and a list of C(roles), it returns the AWS resources that these would create.
     C(with_hosts=false) leaves out the DNS records. The term V(cluster_claim) returns only the cluster.
-  - With the term V(tasks), it returns the folder of the playbooks' files of tasks.
 # Without this key, Ansible parses this text again at each use.
 options: {}
 """
@@ -38,7 +37,6 @@ from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import claims
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.command_line import CommandLine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
@@ -51,9 +49,6 @@ _NEEDS_ALWAYS = "the tag always has the checks and the Lease, which every role n
 
 class LookupModule(EnvironmentLookup):
     def run(self, terms: Sequence[str], variables: Mapping[str, Any], **given: Any) -> list[Any]:
-        if list(terms) == ["tasks"]:
-            return [str(ROOT / "playbooks/tasks")]
-
         if list(terms) == ["claims"]:
             return [claims.of(self.environment(variables), value=partial(self.if_known, variables), **given)]
 
