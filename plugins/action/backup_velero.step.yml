@@ -8,7 +8,7 @@ description:
 check_mode: Writes nothing, and does not wait for Velero.
 extends_documentation_fragment: [slipway.platform.backups]
 options:
-  home:
+  state_backend:
     description: The value of C(slipway.state_backend) in a playbook. Its C(namespace) holds the list of the objects.
     type: dict
     required: true

@@ -163,6 +163,20 @@ def test_a_role_returns_exactly_one_result(role: str) -> None:
     assert not problems, f"role {role}: " + "; ".join(problems)
 
 
+def test_tasks_give_only_options_that_exist() -> None:
+    """Some steps run only in long suites."""
+    paths = [*(CHECKOUT / "playbooks").rglob("*.yml"), *ROLES.glob("*/tasks/**/*.yml")]
+    tasks = [(path, task) for path in paths if isinstance(load_yaml(path), list) for task in tasks_of(path)]
+    unknown = [
+        f"{path.relative_to(CHECKOUT)}: {key} has no option {option}"
+        for path, task in tasks
+        for key, given in task.items()
+        if key.startswith("slipway.platform.") and isinstance(given, dict)
+        for option in given.keys() - documented.options(key.rpartition(".")[2]).keys()
+    ]
+    assert unknown == []
+
+
 @roles
 def test_tasks_read_as_a_table_of_contents(role: str) -> None:
     lines = len((ROLES / role / "tasks/main.yml").read_text().splitlines())

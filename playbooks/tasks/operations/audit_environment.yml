@@ -57,7 +57,7 @@
 - name: Set the locations of the records as a fact
   ansible.builtin.set_fact:
     __audited:
-      environment: "{{ lookup('slipway.platform.backup_environment') }}"
+      backup_environment: "{{ lookup('slipway.platform.backup_environment') }}"
       state_dir: "{{ slipway_state_dir }}"
       inventory_dir: "{{ inventory_dir }}"
       policy: "{{ __promotion.policy }}"

@@ -65,7 +65,8 @@ class Stored:
 
 class Records:
     def __init__(self, context: AuditContext) -> None:
-        self.context, self.given, self.environment = context, context.environment, context.environment["site"]
+        self.context, self.given = context, context.environment
+        self.environment = self.given["backup_environment"]
         self.client, self.now = context.cluster.client, context.now
         self.namespace: str = self.environment["services_namespace"]
         self.name: str = self.environment["state"]["environment"]

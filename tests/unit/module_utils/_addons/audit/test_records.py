@@ -43,6 +43,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
 from cryptography.hazmat.primitives.asymmetric import ec
 from support import kube_api, signing, tls
 from support.registry import serve
+from support.tree import CHECKOUT, load_yaml
 
 pytestmark = pytest.mark.slow
 
@@ -195,7 +196,9 @@ class World:
             "ledger": self.folder / "ledger.jsonl",
             "inventory_dir": self.servers.inventory,
         }
-        known = {"site": site, "services": {"shop": score}, "settings": {"eks": {"eks_version": "1.35"}}, "pulls": False, "ledger_problem": ""}
+        known = {"backup_environment": site, "services": {"shop": score}, "settings": {"eks": {"eks_version": "1.35"}}, "pulls": False, "ledger_problem": ""}
+        fact = load_yaml(CHECKOUT / "playbooks/tasks/operations/audit_environment.yml")[-1]["ansible.builtin.set_fact"]
+        assert {*files, *known} <= fact["__audited"].keys(), "the playbook gives the module other keys than this test"
         return {name: str(path) for name, path in files.items()} | known | self.given
 
 
