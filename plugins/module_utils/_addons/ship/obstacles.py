@@ -133,7 +133,7 @@ def of_approved_plans(route: Route, hops: Sequence[Hop], again: str) -> Iterator
     """Name the approved plans of this version that another commit has made."""
     for hop in hops:
         plans = hop.target.waiting()
-        if any(_is_own(route, hop, saved) for saved in plans):  # an earlier run has asked again on request
+        if any(is_own_plan(route, hop, saved) for saved in plans):  # an earlier run has asked again on request
             continue
         rivals = [saved for saved in plans if _is_rival(route, hop, saved)]
         counted = [((saved.commit or "")[:12], count_approvals(hop, saved)) for saved in rivals]
@@ -145,7 +145,7 @@ def of_approved_plans(route: Route, hops: Sequence[Hop], again: str) -> Iterator
                 yield Problem(hop.target.name, cause, f"{keep}\nTo ask again for this commit: {again} --replace")
 
 
-def _is_own(route: Route, hop: Hop, saved: Saved) -> bool:
+def is_own_plan(route: Route, hop: Hop, saved: Saved) -> bool:
     planned = {change.service for change in saved.plan.changes if change.version == hop.tag}
     return route.commit.is_named_by(saved.commit) and planned == set(route.services)
 

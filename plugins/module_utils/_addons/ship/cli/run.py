@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NoReturn
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.ship import findings, glance, naming, obstacles, tasks
+from ansible_collections.slipway.platform.plugins.module_utils._addons.ship import findings, glance, known_wait, naming, obstacles, tasks
 from ansible_collections.slipway.platform.plugins.module_utils._addons.ship.cli.display import Display
 from ansible_collections.slipway.platform.plugins.module_utils._addons.ship.cli.first_check import Checked, FirstCheck
 from ansible_collections.slipway.platform.plugins.module_utils._addons.ship.cli.options import Options
@@ -194,6 +194,8 @@ class Shipment:
         if task.step == NAME:
             self._name_candidate(task)
             return
+        if task.hop:
+            self._wait_as_planned(task.hop)
         while True:
             ran, waiting = self._play(task, meanwhile)
             if ran.status == 0:
@@ -258,11 +260,8 @@ class Shipment:
         for_people = [gate for gate in waiting.gates if not gate.opens_at]
         approvals = [gate for gate in for_people if gate.needs_approvers]
         if not for_people:
-            until = max(gate.opens_at for gate in waiting.gates if gate.opens_at)
-            # The next try prepares its plan meanwhile, and asks the gates when they open.
             lead = min(self._now() - (self._last_start or self._now()), _LONGEST_LEAD)
-            self._pause(until, f"the gate {names_of(waiting.gates)} of {waiting.hop.target.name}", lead)
-            self._gates_open = until
+            self._wait_for_gates(waiting.hop, waiting.gates, lead)
         elif self.options.wait and for_people == approvals:
             self._await_approval(waiting, approvals)
         else:
@@ -295,6 +294,18 @@ class Shipment:
         return needs_pods and not first.serves(self.route.services, self.route.commit.build)
 
     # -- waits
+
+    def _wait_as_planned(self, hop: Hop) -> None:
+        """A longer wait would end the shipment, and an old plan is no reason for that."""
+        gates = known_wait.gates(self.route, hop)
+        if gates and timedelta() < _opening(gates) - self._now() <= PATIENCE - self._waited:
+            self._last_start = None
+            self._wait_for_gates(hop, gates, _LONGEST_LEAD)
+
+    def _wait_for_gates(self, hop: Hop, gates: Sequence[ClosedGate], lead: timedelta) -> None:
+        """The next try begins earlier by ``lead``. It prepares its plan, and asks the gates when they open."""
+        self._pause(_opening(gates), f"the gate {names_of(gates)} of {hop.target.name}", lead)
+        self._gates_open = _opening(gates)
 
     def _pause(self, until: datetime, what: str, lead: timedelta = timedelta()) -> None:
         """The try that has ended in this pause counts as waiting, too: it may have watched a rollout."""
@@ -399,6 +410,10 @@ class Shipment:
         started, approvals = self._started(waiting.task.environment), waiting.hop.policy.part(Approvals)
         run = next_steps.Run(started, approvals, ambiguous=bool(self.options.service))
         return next_steps.commands(waiting.saved, [gate.verdict for gate in gates], run)
+
+
+def _opening(gates: Sequence[ClosedGate]) -> datetime:
+    return max(gate.opens_at for gate in gates if gate.opens_at)
 
 
 def _waiting(task: Task, ran: Ran) -> _Waiting | None:

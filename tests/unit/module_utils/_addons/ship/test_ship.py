@@ -64,6 +64,8 @@ class Place:
     def facts(self, _service, _digest, _environment, kind, _trust):
         if kind == "approved":
             return [SimpleNamespace(predicate={"plan": each}) for each in self.world.approvals()]
+        if kind == "bypassed":
+            return ["a bypass"] if self.world.is_bypassed else []
         if kind == "tested":
             return self.world.test_results
         if kind == "verified":
@@ -89,6 +91,7 @@ class World:
         self.seconds, self.ended, self.approve_at, self.stop, self.verdict = 0.0, [], None, None, None
         self.untested, self.test_results, self.lacking_commits, self.changes, self.warnings = [], [], set(), [], []
         self.trial, self.found_by_trial, self.trial_report = None, None, ""
+        self.is_bypassed, self.plans_of_prod = False, 0
         self.sessions, self.report, self.verbose = {}, folder / "report.log", False
         self.places = {name: Place(self, name) for name in ("dev", *way)}
         self.policies = [self._policy(name, before) for before, name in zip(self.places, way, strict=False)]
@@ -195,7 +198,8 @@ class World:
             yield "attestations", "missing", "defer", "", {"remedy": SCAN, "lacks": ["scanned"]}
         if place.name != "prod":
             return
-        if verified and self.now() < verified + self.soak:
+        self.plans_of_prod += 1
+        if verified and self.now() < verified + self.soak and not self.is_bypassed:
             yield "soak", "soaking", "defer", stamp(verified + self.soak), {}
         if ("drill", "") not in place.evidence:
             yield "restored", "not_restored", "defer", "", {}
@@ -219,6 +223,17 @@ def test_it_stops_for_the_approval_and_then_waits_out_the_soak(world, capsys):
     world.approve_at = 0
     assert (world.ship(), world.ended[6:]) == (0, [("prod", "promote", "v1.0.0")])
     assert "Waiting for the gate soak of prod: 1 min" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("approves", "bypasses", "status", "waits"),
+    [(True, False, 0, True), (False, False, 2, False), (True, True, 0, False)],
+)
+def test_it_plans_only_once_more_and_waits_only_if_time_alone_is_missing(world, approves, bypasses, status, waits):
+    assert world.ship() == 2
+    began, world.plans_of_prod = world.seconds, 0
+    world.approve_at, world.is_bypassed = (0 if approves else None), bypasses
+    assert (world.ship(), world.plans_of_prod, world.seconds - began > 60) == (status, 1, waits)
 
 
 def test_the_scan_takes_no_time_of_its_own_and_the_last_promotion_none_after_the_soak(world):
