@@ -4,6 +4,7 @@
 - name: Store the plan in the environment while it may still pass
   slipway.platform.promotion_waiting:
     keep: "{{ __promotion.plan_file }}"
+  register: __stored_plan
   when: __course.keeps_plan
 
 # The plan has named the next steps, so the terminal shows no failure.
@@ -19,9 +20,12 @@
     msg: "{{ __course.causes }}"
   when: __plan.outcome == 'deny'
 
+# A schedule asks every few minutes, and only the verdicts differ.
 - name: Save the waiting plan
   ansible.builtin.import_tasks: "{{ __tasks }}/finalize/save_state.yml"
-  when: __plan.outcome == 'defer' and not ansible_check_mode
+  when:
+    - __plan.outcome == 'defer' and not ansible_check_mode
+    - __ledger is changed or not __stored_plan.is_known | default(false)
 
 - name: Stop if a gate defers the promotion
   ansible.builtin.import_tasks: "{{ __tasks }}/finalize/not_yet.yml"

@@ -155,8 +155,10 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
         progress(f"the release of {each.document.name} has begun; whether it has stopped is unknown: {each.doubt}")
     _check_withdrawal(params, entries, check_mode, progress)
     changed, removed = False, []
+    to_keep = plan.read(Path(params["keep"])) if kept and params["keep"] else None
+    is_known = to_keep is not None and any(entry.saved.plan.hash == to_keep.plan.hash for entry in entries)
     if kept and (params["keep"] or params["done"] or params["withdraw"] or params["rejected"]):
-        changed = bool(params["keep"]) and kept.keep(plan.read(Path(params["keep"])))
+        changed = to_keep is not None and kept.keep(to_keep)
         removed = kept.remove(options.ended(params))
         entries = kept.read()
     own_name = waiting.name_of(plan.read(Path(params["done"])).plan) if params["done"] else ""
@@ -164,7 +166,8 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
         verb = "would" if check_mode else "does"
         progress(check_mode_message_if(check_mode, f"the promotion of {name} {verb} not wait any more"))
     files = _plan_files(params, entries, bool(kept))
-    return waiting.Result(waiting.listed([one.saved for one in entries if not one.stopped]), files, removed, changed or bool(removed), unknown)
+    promotions = waiting.listed([one.saved for one in entries if not one.stopped])
+    return waiting.Result(promotions, files, removed, changed or bool(removed), unknown, is_known)
 
 
 def _check_withdrawal(

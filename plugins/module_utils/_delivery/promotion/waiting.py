@@ -53,13 +53,17 @@ class Entry:
 
 @dataclass(frozen=True)
 class Result:
-    """``promotions``: as ``listed`` returns them. ``plans``: the files of the plans. ``unknown``: why the environment could not be asked."""
+    """``promotions``: as ``listed`` returns them. ``plans``: the files of the plans. ``unknown``: why the environment could not be asked.
+
+    ``is_known``: the plan to keep was there before, and at most its verdicts have changed.
+    """
 
     promotions: list[dict[str, Any]]
     plans: list[str]
     removed: list[str]
     changed: bool
     unknown: str = ""
+    is_known: bool = False
 
 
 @dataclass(frozen=True)
