@@ -86,7 +86,8 @@
           {{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}
 
     - name: Check the isolation of logins
-      ansible.builtin.import_tasks: tasks/checks/logins.yml
+      ansible.builtin.include_tasks: tasks/checks/logins.yml
+      when: slipway.logins_to_isolate | length > 0
 
     - name: Ensure the other servers
       ansible.builtin.include_tasks: "{{ __tasks }}/{{ __server_type }}.yml"

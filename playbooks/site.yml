@@ -125,7 +125,8 @@
       tags: postgres
 
     - name: Check the isolation of logins
-      ansible.builtin.import_tasks: tasks/checks/logins.yml
+      ansible.builtin.include_tasks: tasks/checks/logins.yml
+      when: slipway.logins_to_isolate | length > 0
       tags: release
 
     - name: Ensure the Redis instances

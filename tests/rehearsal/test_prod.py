@@ -64,14 +64,12 @@ NOT_WANTED = {
     "the cluster is not OpenShift": ["Ensure that OpenShift admits the pods of the roles"],
     "observability_profile is minimal": ["Name the rules that nothing evaluates"],
     "no other run changes the environment": [
-        "Read the results that another run has left",
-        "Stop if the run began with outdated results",
+        "Catch up with another run, or with a sleep",
     ],
     "the first stage has checked all, and the run has the Lease": ["Take the Lease, if the cluster did not answer in an earlier stage"],
     "the cluster pulls nothing": ["Read the promotion records, for a rollback or for GitOps"],
     "all secrets are generated": [
-        "Look for the values of the secrets",
-        "Stop if a secret has no value",
+        "Check that every secret has a value",
         "slipway.platform.secrets : Ensure that no stored value stays on this machine",
     ],
     "nothing was promoted": [
@@ -100,7 +98,6 @@ NOT_WANTED = {
         "Check that the team's monitoring stack can be used",
         "slipway.platform.observability : Stop if the gateway does not serve the host name of the monitoring UI",
     ],
-    "prod does not sleep": ["Wake the environment with the Lease"],
     "prod has no guests": ["Stop if a host name leads to another environment"],
     "prod's routes fit the load balancer": ["Refuse routes that AWS's load balancer can't take"],
     "the provider stays": [
@@ -143,7 +140,7 @@ NOT_WANTED = {
     "the machine's cache has them": ["slipway.platform.secrets : Download the External Secrets definitions"],
     "no service asks for a login": [
         "slipway.platform.ingress : Ensure the image of the login proxy",
-        "Check that no pod can forge a login",
+        "Check the isolation of logins",
     ],
     "the sample services build their images": [
         "slipway.platform.image : Import the images that services name",

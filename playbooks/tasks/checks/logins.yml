@@ -7,5 +7,4 @@
     image: "{{ slipway.tools }}"
     pull_secret_file: "{{ registry_result.pull_secret_file }}"
     patches: "{{ slipway.patches.roles.patches | default([]) }}"
-  when: slipway.logins_to_isolate | length > 0
   tags: release

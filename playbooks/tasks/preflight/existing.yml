@@ -12,7 +12,7 @@
   ansible.builtin.import_tasks: "{{ __tasks }}/state/scrapers.yml"
 
 - name: Check that no failover has left this region
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/region.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/checks/region.yml"
   when:
     - slipway.standby_region | length > 0 and 'cluster_result' in slipway_needs
     - not slipway_offline | default(false)

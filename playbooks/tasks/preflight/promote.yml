@@ -24,7 +24,7 @@
   ansible.builtin.import_tasks: "{{ __tasks }}/state/scrapers.yml"
 
 - name: Check that no failover has left this region
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/region.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/checks/region.yml"
   when: slipway.standby_region | length > 0 and not __rolls_back
 
 - name: Take the Lease

@@ -23,7 +23,7 @@
   ansible.builtin.import_tasks: "{{ __tasks }}/state/scrapers.yml"
 
 - name: Check that no failover has left this region
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/region.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/checks/region.yml"
   vars: {__provisions: "{{ slipway_stage != 'deploy' }}"}
   when: slipway.standby_region | length > 0 and __site_in_cluster | length > 0
 
@@ -53,10 +53,6 @@
 - name: Check the host names of a shared cluster
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/guests.yml"
 
-- name: Check the routes for AWS's load balancer
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/balancer.yml"
-  when: "'ingress' in __site_roles or 'release' in __site_roles"
-
 - name: Check the images that services name
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/ready_images.yml"
   when: "'image' in __site_roles or 'release' in __site_roles"
@@ -75,12 +71,6 @@
     - ingress_provider == 'existing'
     - "'ingress' in __site_roles or ('release' in __site_roles and not slipway.gitops)"
 
-- name: Check the owners of the resources on AWS
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/claims.yml"
-  vars:
-    __claims: "{{ lookup('slipway.platform.environment', 'claims', roles=__site_roles) }}"
-  when: slipway.on_aws
-
 - name: Check the values of the secrets
   ansible.builtin.import_tasks: "{{ __tasks }}/checks/secret_values.yml"
   vars: {__with_listed: "{{ 'secrets' in __site_roles }}"}
@@ -93,6 +83,6 @@
     new_store: "{{ new_store | default(false) }}"
   when: "'backup' in __site_roles and slipway.backups | length > 0"
 
-- name: Estimate the monthly cost on AWS
-  ansible.builtin.include_tasks: "{{ __tasks }}/checks/estimate.yml"
+- name: Check the routes and names on AWS, and estimate the cost
+  ansible.builtin.include_tasks: "{{ __tasks }}/preflight/site_on_aws.yml"
   when: slipway.on_aws

@@ -27,7 +27,8 @@
   ansible.builtin.import_tasks: "{{ __tasks }}/postgres.yml"
 
 - name: Check the isolation of logins
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/logins.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/checks/logins.yml"
+  when: slipway.logins_to_isolate | length > 0
 
 - name: Ensure the other servers
   ansible.builtin.include_tasks: "{{ __tasks }}/{{ __server_type }}.yml"

@@ -6,7 +6,8 @@
     msg: No setting or resource has changed since the last provisioning; a full deploy also checks and repairs the rest.
 
 - name: Check the isolation of logins
-  ansible.builtin.import_tasks: "{{ __tasks }}/checks/logins.yml"
+  ansible.builtin.include_tasks: "{{ __tasks }}/checks/logins.yml"
+  when: slipway.logins_to_isolate | length > 0
 
 - name: Ensure the secrets
   ansible.builtin.import_tasks: "{{ __tasks }}/secrets.yml"

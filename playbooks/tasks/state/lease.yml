@@ -1,7 +1,6 @@
 ---
 # Sets __lease. The play may set __if_asleep, __lease_purpose, and __lease_required: whether it fails if the
 # cluster does not answer. slipway.state_backend is the place of the environment's state, which includes the Lease.
-# Once checks/score.yml has set __slipway_score, the run has used the results, and it is too late to read newer ones.
 - name: Take the Lease of the environment
   slipway.platform.lease:
     state_backend: "{{ slipway.state_backend }}"
@@ -12,17 +11,6 @@
     take_over: "{{ take_over | default(false) }}"
   register: __lease
 
-- name: Read the results that another run has left
-  ansible.builtin.include_tasks: "{{ __tasks }}/state/read_results.yml"
-  when: __lease.outdated and __slipway_score is not defined
-
-- name: Stop if the run began with outdated results
-  ansible.builtin.fail:
-    msg: "the cluster of {{ slipway_environment }} answers now, and has newer results than this run began with: repeat this command"
-  when: __lease.outdated and __slipway_score is defined and not take_over | default(false) | bool
-
-- name: Wake the environment with the Lease
-  ansible.builtin.include_tasks: "{{ __tasks }}/sleep/waking.yml"
-  when:
-    - __lease.asleep | length > 0
-    - __if_asleep | default('') == 'wakes' and not resume | default(false) | bool
+- name: Catch up with another run, or with a sleep
+  ansible.builtin.include_tasks: "{{ __tasks }}/state/catch_up.yml"
+  when: __lease.asleep | length > 0 or __lease.outdated
