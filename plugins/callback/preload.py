@@ -12,7 +12,8 @@ version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
   - Ansible starts a new process for each task, which loads all filters, tests and lookups again. This plugin loads them in the process that starts the others,
-    which then have them from the beginning. It does the same with boto3 after the first task on AWS.
+    which then have them from the beginning. It does the same with boto3 after the first task on AWS,
+    and with the machine's CAs before the first task that asks a registry.
   - It keeps the bytecode of the collection in C(__pycache__).
   - It also lets Python look for unused objects less often.
 requirements:
@@ -31,11 +32,15 @@ from ansible.playbook.task import Task
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import action_loader, connection_loader, filter_loader, lookup_loader, shell_loader, test_loader
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import verifying
 from ansible_collections.slipway.platform.plugins.plugin_utils import _bytecode
 
 _bytecode.keep()
+# By default, Python searches all objects for cycles again and again while code is loaded, or a large result is copied.
+gc.set_threshold(100_000)
 
 _ON_AWS = (f"{PACKAGE}._infra.aws.", f"{PACKAGE}._data.secrets.aws.")
+_WITH_REGISTRIES = (f"{PACKAGE}._images.", f"{PACKAGE}._delivery.promotion.")
 _LOOKUPS = (
     *(f"ansible.builtin.{name}" for name in ("env", "file", "template")),
     *(f"slipway.platform.{name}" for name in ("environment", "promotion", "template")),
@@ -65,8 +70,6 @@ class CallbackModule(CallbackBase):
         shell_loader.get("sh", class_only=True)
         with suppress(ImportError):  # the task that needs it says how to install it
             importlib.import_module("jsonschema")
-        # By default, Python searches all objects for cycles again and again while a large result is built or copied.
-        gc.set_threshold(100_000)
 
     def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:  # noqa: ARG002
         self._last_action = ""
@@ -76,8 +79,15 @@ class CallbackModule(CallbackBase):
 
         This looks at the task before, because Ansible would copy every result for ``v2_runner_on_ok``.
         """
-        name, self._last_action = self._last_action, task.action
-        action: Any = action_loader.get(name, class_only=True) if name.startswith("slipway.platform.") else None
-        if action and action.work.__module__.startswith(_ON_AWS):
+        last_action, self._last_action = self._last_action, task.action
+        if _code_of(last_action).startswith(_ON_AWS):
             with suppress(ImportError):  # the task that needs it says how to install it
                 importlib.import_module(f"{PACKAGE}._clients.aws.connection").preload()
+        if _code_of(task.action).startswith(_WITH_REGISTRIES):
+            verifying.prepare()
+
+
+def _code_of(name: str) -> str:
+    """Return the Python module that does the work of an action; empty if it is none of Slipway's."""
+    action: Any = action_loader.get(name, class_only=True) if name.startswith("slipway.platform.") else None
+    return action.work.__module__ if action else ""

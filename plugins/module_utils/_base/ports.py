@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -48,6 +49,7 @@ def _listening_inodes(table: Path, port: int) -> set[str]:
 def _holds_socket(process: Path, inodes: set[str]) -> bool:
     wanted = {f"socket:[{inode}]" for inode in inodes}
     try:
-        return any(str(handle.readlink()) in wanted for handle in (process / "fd").iterdir())
+        with os.scandir(process / "fd") as handles:  # a cluster has thousands, and pathlib takes five times as long
+            return any(os.readlink(handle) in wanted for handle in handles)  # noqa: PTH115
     except OSError:  # the process has ended, or belongs to another user
         return False

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -24,6 +25,8 @@ _OF_THE_RELEASE = (
     *("admission", "saves_files", "unsaved", "backups.image", "owned.backups"),
 )
 """Keys of ``slipway`` that only the tasks read which every release runs."""
+_APPLIED_AT_ONCE = ("guests",)
+"""guests.yml changes this, and runs the only role that reads it."""
 _OF_THE_BUILD = ("file", "source", "build")
 """Keys of a service that differ between the checkout and its service spec."""
 _ORDERS = ("refresh", "start", "new_store", "backup_history", "postgres_snapshot")
@@ -49,13 +52,13 @@ def digest(
     inputs = {
         "settings": settings,
         "variables": {name: value(name) for name in infrastructure.variables(collection / "roles")},
-        "view": _without(view, (*_OF_THE_RUN, *_OF_THE_RELEASE)),
+        "view": _without(view, (*_OF_THE_RUN, *_OF_THE_RELEASE, *_APPLIED_AT_ONCE)),
         "resources": environment.score.get("resources"),
         "services": {name: _without(service, _OF_THE_BUILD) for name, service in services.items()},
     }
     project = Path(environment.settings.slipway_project_dir)
     inputs["files"] = {text: _of_named_file(project, text) for text in _texts(inputs)}
-    inputs["code"] = [_of_file(path) for path in _code(collection)]
+    inputs["code"] = _of_code(collection)
     # Each job of a pipeline may have its checkout in another folder.
     text = json.dumps(inputs, sort_keys=True, default=str).replace(str(project), "")
     return hashlib.sha256(text.encode()).hexdigest()
@@ -78,9 +81,16 @@ def _texts(value: object) -> Iterator[str]:
             yield from _texts(each)
 
 
-def _code(collection: Path) -> list[Path]:
-    paths = (path for folder in _CODE for path in (collection / folder).rglob("*"))
-    return sorted(path for path in paths if "__pycache__" not in path.parts and path.is_file())
+def _of_code(collection: Path) -> str:
+    """With pathlib and ``_of_file``, the thousands of small files would take a quarter of a second."""
+    digest = hashlib.sha256()
+    for top in _CODE:
+        for folder, folders, names in os.walk(collection / top):
+            folders[:] = sorted(set(folders) - {"__pycache__"})
+            for name in sorted(names):
+                with open(f"{folder}/{name}", "rb") as file:  # noqa: PTH123
+                    digest.update(file.read())
+    return digest.hexdigest()
 
 
 def _of_named_file(project: Path, text: str) -> str:

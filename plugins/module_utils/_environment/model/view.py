@@ -98,6 +98,8 @@ def _cluster(environment: Environment) -> dict[str, Any]:
 
 def _estimated_cluster(settings: Settings) -> dict[str, Any]:
     """Return the keys of ``aws_estimate.cluster`` that depend on who owns the cluster and its network."""
+    if settings.cluster_provider != "eks":
+        return {}
     own_nat = settings.own["eks_nat"] or documented.role_default("eks", "eks_nat")
     nat = "none" if settings.own["eks_vpc"] else own_nat
     return {"nat": nat, "shared_as": settings.cluster_environment if settings.shares_cluster else ""}
