@@ -128,7 +128,8 @@ def _started(argv: Sequence[str], stdin: bytes | None, env: Mapping[str, str], c
         start_new_session=True,
     )
     # Write in a separate thread. Otherwise a program that writes before it has read everything would wait for us, and we for it.
-    threading.Thread(target=_feed, args=(process.stdin, stdin or b""), daemon=True).start()
+    if process.stdin:
+        threading.Thread(target=_feed, args=(process.stdin, stdin), daemon=True).start()
     process.stdin = None
     with process:
         try:
@@ -169,10 +170,9 @@ def _signal(process: subprocess.Popen[bytes], number: signal.Signals) -> None:
         os.killpg(process.pid, number)
 
 
-def _feed(stream: IO[bytes] | None, content: bytes) -> None:
-    if stream is not None:
-        with suppress(BrokenPipeError), stream:  # the program ended before it read everything; its status tells why
-            stream.write(content)
+def _feed(stream: IO[bytes], content: bytes) -> None:
+    with suppress(BrokenPipeError), stream:  # the program ended before it read everything; its status tells why
+        stream.write(content)
 
 
 def _each_line(stream: IO[bytes] | None, take: Callable[[str], object], sink: _Sink | None = None) -> None:

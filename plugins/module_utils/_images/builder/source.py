@@ -183,7 +183,13 @@ def links(path: Path) -> dict[str, str]:
 
 def repository(path: Path) -> Path | None:
     """Return the top of the git repository that contains a folder."""
-    return Path(_git(path, "rev-parse", "--show-toplevel").rstrip("\n")) if _in_git(path) else None
+    real = Path(os.path.realpath(path))
+    if "GIT_DIR" not in os.environ and not any(os.path.lexists(folder / ".git") for folder in (real, *real.parents)):
+        return None  # git would find none either, and starting it takes longer than reading a service
+    try:
+        return Path(_git(path, "rev-parse", "--show-toplevel").rstrip("\n"))
+    except CommandFailed:
+        return None
 
 
 def outermost(path: Path) -> Path | None:
@@ -294,7 +300,7 @@ def _executable(path: Path) -> bool:
 
 
 def _in_git(path: Path) -> bool:
-    return _answers(path, "rev-parse", "--show-toplevel")
+    return repository(path) is not None
 
 
 def _url(path: Path) -> str:
