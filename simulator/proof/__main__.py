@@ -8,9 +8,8 @@ import argparse
 import sys
 from pathlib import Path
 
-from simulator.proof import exchanges, replay
+from simulator.proof import exchanges
 from simulator.proof.exchanges import ProofError
-from simulator.proof.run import Proof, Wanted
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 
@@ -30,6 +29,10 @@ def arguments(given: list[str]) -> argparse.Namespace:
 
 def main(given: list[str]) -> int:
     options = arguments(given)
+    # These take seconds to load, which --help and a mistyped option need not wait for.
+    from simulator.proof import replay
+    from simulator.proof.run import Proof, Wanted
+
     try:
         if options.replay:
             differences = replay.differences(exchanges.read(options.replay))

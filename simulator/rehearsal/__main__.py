@@ -8,11 +8,6 @@ import argparse
 import sys
 from pathlib import Path
 
-from simulator.rehearsal.facts import RehearsalError
-from simulator.rehearsal.process import CHECKOUT, ProcessError
-from simulator.rehearsal.run import Rehearsal, Wanted
-from simulator.world.errors import WorldError
-
 
 def arguments(given: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/rehearse", description="Rehearse an AWS environment on this machine. See docs/environments/rehearsal.md.")
@@ -30,6 +25,12 @@ def main(given: list[str]) -> int:
     """Pass everything after "--" to ansible-playbook."""
     own, more = (given[: given.index("--")], given[given.index("--") + 1 :]) if "--" in given else (given, [])
     options = arguments(own)
+    # These take seconds to load, which --help and a mistyped option need not wait for.
+    from simulator.rehearsal.facts import RehearsalError
+    from simulator.rehearsal.process import CHECKOUT, ProcessError
+    from simulator.rehearsal.run import Rehearsal, Wanted
+    from simulator.world.errors import WorldError
+
     try:
         rehearsal = Rehearsal(CHECKOUT, options.environment, outside=options.outside)
         if options.down:
