@@ -28,10 +28,20 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import limi
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema, variables  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import DANGERS  # noqa: E402
 from support import index as manual  # noqa: E402
-from support.tree import CORE, action_names, documentation, module_names, package_of, plugin, step_names  # noqa: E402
+from support.tree import (  # noqa: E402
+    CORE,
+    action_names,
+    documentation,
+    load_yaml,
+    module_names,
+    package_of,
+    parse_yaml,
+    plugin,
+    step_names,
+)
 
 GENERATED = "<!-- Written by `make docs`; change what it is written from. -->\n"
-SHARED = yaml.safe_load(plugin("doc_fragments", "controller").ModuleDocFragment.DOCUMENTATION)["attributes"]
+SHARED = parse_yaml(plugin("doc_fragments", "controller").ModuleDocFragment.DOCUMENTATION)["attributes"]
 ARCHITECTURE = CHECKOUT / "docs/design/architecture.md"
 DOCSITE = CHECKOUT / "docs/docsite/rst/guides.rst"
 TABLE_BEGINS = "<!-- `make docs` writes the rest from each `__init__.py`. -->\n"
@@ -73,7 +83,7 @@ SUBJECTS = {
 
 def pages() -> dict[Path, str]:
     """Return the text of every page by its path below docs/reference."""
-    roles = {path.parents[1].name: yaml.safe_load(path.read_text())["argument_specs"] for path in sorted(CHECKOUT.glob("roles/*/meta/argument_specs.yml"))}
+    roles = {path.parents[1].name: load_yaml(path)["argument_specs"] for path in sorted(CHECKOUT.glob("roles/*/meta/argument_specs.yml"))}
     modules = {name: module_documents(name) for name in module_names()}
     written = {Path("roles") / f"{name}.md": role_page(name, specs) for name, specs in roles.items()}
     written |= {Path("modules") / f"{name}.md": module_page(name, *documents) for name, documents in modules.items()}
@@ -233,7 +243,7 @@ def role_page(name: str, specs: dict[str, Any]) -> str:
 
 def module_documents(name: str) -> tuple[dict[str, Any], str, dict[str, Any]]:
     module = plugin("modules", name)
-    return documentation(name), module.EXAMPLES.strip(), yaml.safe_load(module.RETURN) or {}
+    return documentation(name), module.EXAMPLES.strip(), parse_yaml(module.RETURN) or {}
 
 
 def module_page(name: str, document: dict[str, Any], examples: str, returned: dict[str, Any]) -> str:

@@ -18,14 +18,12 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 CHECKOUT = Path(__file__).resolve().parent.parent
 BASELINE = CHECKOUT / "scripts/surface.json"
 sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import verbs  # noqa: E402
-from support.tree import documentation, module_names, plugin  # noqa: E402  # needs the path that the line above adds
+from support.tree import documentation, load_yaml, module_names, parse_yaml, plugin  # noqa: E402  # needs the path that the line above adds
 
 # Maps names such as ``modules/vpc/options/name`` to the properties of an option. Entries without properties only have to exist.
 Surface = dict[str, dict[str, Any]]
@@ -41,17 +39,17 @@ def surface() -> Surface:
     found: Surface = {}
     for name in module_names():
         found |= {f"modules/{name}": {}, **options(f"modules/{name}", documentation(name).get("options"))}
-        found |= {f"modules/{name}/returns/{key}": {} for key in yaml.safe_load(plugin("modules", name).RETURN) or {}}
+        found |= {f"modules/{name}/returns/{key}": {} for key in parse_yaml(plugin("modules", name).RETURN) or {}}
     for path in CHECKOUT.glob("roles/*/meta/argument_specs.yml"):
         role = path.parents[1]
-        for entry, spec in yaml.safe_load(path.read_text())["argument_specs"].items():
+        for entry, spec in load_yaml(path)["argument_specs"].items():
             found |= {f"roles/{role.name}/{entry}": {}, **options(f"roles/{role.name}/{entry}", spec.get("options"))}
-        documents = (yaml.safe_load(path.read_text()) for part in ("tasks", "vars", "defaults") for path in (role / part).rglob("*.yml"))
+        documents = (load_yaml(path) for part in ("tasks", "vars", "defaults") for path in (role / part).rglob("*.yml"))
         found |= {f"roles/{role.name}/result/{key}": {} for document in documents for key in results(document, role.name)}
     playbooks = [*CHECKOUT.glob("*.yml"), *CHECKOUT.glob("playbooks/*.yml")]
     found |= {str(path.relative_to(CHECKOUT)): {} for path in playbooks if path.name not in ("galaxy.yml", "requirements.yml", "vars.yml")}
     found |= {f"make {target}": {} for target in re.findall(r"^([a-z-]+):.*##", (CHECKOUT / "Makefile").read_text(), re.MULTILINE)}
-    variables = (yaml.safe_load(path.read_text()) or {} for path in CHECKOUT.glob("inventories/**/*.yml") if path.name != "policy.yml")
+    variables = (load_yaml(path) or {} for path in CHECKOUT.glob("inventories/**/*.yml") if path.name != "policy.yml")
     found |= {f"inventory variable {name}": {} for names in variables for name in names if name != "all"}
     return found | commands() | json_output() | extra_variables() | environment_variables() | callbacks()
 
@@ -109,7 +107,7 @@ def environment_variables() -> Surface:
 def callbacks() -> Surface:
     found: Surface = {}
     for path in CHECKOUT.glob("plugins/callback/*.py"):
-        document = yaml.safe_load(plugin("callback", path.stem).DOCUMENTATION)
+        document = parse_yaml(plugin("callback", path.stem).DOCUMENTATION)
         found |= {f"callbacks/{path.stem}": {}, **options(f"callbacks/{path.stem}", document.get("options"))}
     return found
 
