@@ -207,6 +207,7 @@ def test_the_plan_comes_before_its_details(project: Path, broken: bool) -> None:
     assert all(text in shown for text in (["shop crashes"] if broken else ["-a\n+b\n", "mind the gap", "My own task"]))
 
 
+@pytest.mark.slow
 def test_a_terminal_gets_progress_in_one_line_and_prompts_at_once(project: Path) -> None:
     ours, theirs = pty.openpty()
     argv = ["setsid", "--ctty", Path(sys.prefix) / "bin/ansible-playbook", *HERE, project / "play.yml", "--check", "--diff", "-e", "ask=true"]
