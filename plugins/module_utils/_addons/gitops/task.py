@@ -184,7 +184,7 @@ def _for_controller(
         parts = flux.files(puller, services, bool(wanted), charts.callers(manifests, wanted))
         files = layout.below(ADMIN, parts | charts.files(puller, wanted)) | layout.forwarding(root / puller.environment)
         return files | {flux.FILE: arrange.documents(own)}, []
-    lost = bool(own) and params["gitops"]["repository"] != puller.repository
+    lost = bool(own) and params["tree"]["repository"] != puller.repository
     return {argocd.FILE: arrange.documents(own)} if own else {}, [_LOGIN_LEFT_OUT] * lost
 
 

@@ -75,6 +75,6 @@ def test_a_kind_that_hangs_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
     ends = Event()
     monkeypatch.setattr(task, "SECONDS", 0)
     monkeypatch.setattr(task, "by_kind", lambda *_: [(Mock(kept=lambda *_, **__: ends.wait()), [BackupTarget("uploads", "volume")])])
-    [found] = task._parts(Mock(results={}), GOALS, NOW)
+    [found] = task._targets(Mock(results={}), GOALS, NOW)
     ends.set()
     assert (found.subject, found.verdict) == ("uploads", "unknown")

@@ -81,7 +81,7 @@ def releases(tmp_path_factory):
 def write(root, controller, release, said=None, **tree):
     root.mkdir(exist_ok=True)
     tree |= {"path": str(root), "controller": controller, "state_dir": None, "rollouts": "flagger"}
-    params = {"gitops": tree | {"repository": "https://git.example.com/config"}, "environment": "stage"}
+    params = {"tree": tree | {"repository": "https://git.example.com/config"}, "environment": "stage"}
     params |= {"namespace": SHOP, "delivered": [], "others": DELIVERY} | release
     return manifest_tree(params, False, ([] if said is None else said).append, Started(root, CHECKOUT, ()))
 
