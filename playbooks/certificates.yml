@@ -83,6 +83,7 @@
         path: "{{ __certificates_dir }}"
         state: directory
         mode: "0755"
+      when: __certificates_dir is not directory
 
   tasks:
     - name: Check every certificate

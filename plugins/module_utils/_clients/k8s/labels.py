@@ -41,6 +41,8 @@ SYNCED = "slipway.platform/synced"
 MANIFESTS_HASH = "slipway.platform/manifests-hash"
 WRITTEN_IN = "slipway.platform/written-in"
 """The annotation of a workload from a team's own manifests, with the file that describes its pods."""
+METRICS_PORT = "metrics"
+"""The name of the port that serves a service's own metrics."""
 WEB, RUN, NEXT = "web", "run", "next"
 COMPONENTS = {WEB: ("service", NEXT), "migrate": ("migration",), RUN: (RUN,)}
 """The processes that score.yaml does not name, with the components of their pods."""

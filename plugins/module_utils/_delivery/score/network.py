@@ -7,14 +7,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import INSIDE, NAMESPACE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import INSIDE, METRICS_PORT, NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import aws_access, login, outside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, selector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Binding, Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT, Port, Resource
 
-METRICS_PORT = "metrics"
-"""Name of the port in score.yaml that serves a service's own metrics."""
 ROUTER_LABEL = "policy-group.network.openshift.io/ingress"
 """Label of the namespace from which OpenShift's router sends requests, also if it uses the nodes' own network (release notes of OpenShift 4.7)."""
 _DNS_PODS: Manifest = {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: "kube-system"}}, "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}

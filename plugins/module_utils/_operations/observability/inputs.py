@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.network import METRICS_PORT
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import METRICS_PORT
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import tuning
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")

@@ -45,7 +45,8 @@ environment = model("environment").Environment(model("settings").Settings.read(i
 view = model("view").view(environment, model("command_line").CommandLine(), {}, str)
 model("first_check").options(environment, model("needs").Run(roles=tuple(model("needs").TAKES)), inventory.get, {})
 files = [module.__file__ for name, module in sys.modules.items() if "._addons." in name]
-print(json.dumps({"files": files, "view": view, "settings": list(model("settings").DEFAULTS)}))
+settings = list(model("settings").DEFAULTS)
+print(json.dumps({"files": files, "modules": list(sys.modules), "view": view, "settings": settings}))
 """
 
 
@@ -53,6 +54,12 @@ def run(plugins: list[str], inventory: dict[str, Any], with_addons: bool = True)
     given = json.dumps([PACKAGE, plugins, inventory, with_addons])
     command = [sys.executable, "-c", PROGRAM]
     return json.loads(subprocess.check_output(command, input=given, text=True, cwd=CHECKOUT / "collections"))
+
+
+def test_the_environment_loads_no_code_that_renders_or_reaches_a_cluster() -> None:
+    """Every run pays for these imports, even `status`."""
+    heavy = ("._delivery.manifests.rendering", "._delivery.score.workload", "kubernetes.", "botocore.")
+    assert [name for name in run([], LOCAL)["modules"] if any(part in name for part in heavy)] == []
 
 
 def test_lookups_and_actions_of_the_core_load_only_declarations() -> None:
