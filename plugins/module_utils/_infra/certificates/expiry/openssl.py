@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import issuers
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import hello, tls
 
 _NO_CHECK_TIME = 0x200000  # X509_V_FLAG_NO_CHECK_TIME: ``ssl`` can't set another time, so the caller judges the dates
@@ -51,7 +52,18 @@ def verify(chain: Sequence[Certificate], roots: tuple[Certificate, ...], partial
     return Answer("", tuple(known[der] for der in tls.chain(client, "get_verified_chain") if der in known))
 
 
-@lru_cache(maxsize=64)
+def accepts(path: tuple[Certificate, ...]) -> bool:
+    """Return whether OpenSSL verifies exactly this path, from the leaf to a self-signed root. Else ask ``verify`` why.
+
+    OpenSSL 3.0 takes longer to parse a certificate than to verify it, so the intermediates stay parsed in the context.
+    That does not make them trusted: it still checks each link, up to the root.
+    """
+    if len({issuers.canonical(each.subject) for each in path}) < len(path):
+        return False  # of namesakes, a client tries the trusted one first, and may fail there
+    return verify(path[:1], path[1:], partial=False).path == path
+
+
+@lru_cache(maxsize=256)
 def _context(roots: tuple[Certificate, ...], partial: bool) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False

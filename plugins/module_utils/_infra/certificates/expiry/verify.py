@@ -119,7 +119,11 @@ def _by_openssl(chain: Path, best: Path, roots: Roots, partial: bool, now: datet
         valid = [each for each in certificates if holds(each, now, skew)]
         return (*valid, *(each for each in certificates if each not in valid and not any(issuers.are_equivalent(each, other) for other in valid)))
 
-    answer = openssl.verify((chain[0], *preferred(chain[1:])), preferred(roots.above(chain)), partial)
+    sent, trusted = (chain[0], *preferred(chain[1:])), preferred(roots.above(chain))
+    is_only_path = not partial and len(trusted) == 1 and (*sent, *trusted) == best
+    if is_only_path and openssl.accepts(best):
+        return best, None
+    answer = openssl.verify(sent, trusted, partial)
     if answer.refusal:
         return best, Problem("invalid_chain", f"OpenSSL refuses the chain of «{chain[0].title}»: {answer.refusal}")
     if all(holds(certificate, now, skew) for certificate in answer.path):

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import openssl
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Threshold, Thresholds, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.verify import Roots, paths, self_signed
@@ -170,3 +171,46 @@ def test_roots_from_before_basic_constraints(tmp_path: Path) -> None:
             said.setdefault(name, []).append(bool(ours.best))
             assert bool(ours.best) == accepted(leaf, sent, [trusted], tmp_path), (name, ours.problem)
     assert said["keyUsage"] == said["netscape"] == [True, False]
+
+
+def single_path(chance: random.Random) -> list[Issued]:
+    """Return a leaf, its intermediates and their root. Any CA may have a fault, or the name or key of another."""
+    faults: list[dict[str, Any]] = [
+        {"path_length": 0},
+        {"ca": False},
+        {"extensions": [(x509.NameConstraints([x509.DNSName("other.test")], None), True)]},
+        {"extensions": [(x509.ExtendedKeyUsage([ExtendedKeyUsageOID.CLIENT_AUTH]), False)]},
+        {"extensions": [(x509.UnrecognizedExtension(x509.ObjectIdentifier("1.2.3.4"), b"\5\0"), True)]},
+    ]
+    made: list[Issued] = []
+    for name in chance.choices("ABCD", k=chance.randint(2, 4)):
+        issuer = made[-1] if made else None
+        if issuer and chance.random() < 0.1:
+            issuer = Issued(issuer.x509, pki.new_key())  # a forged signature
+        fault = chance.choice(faults) if chance.random() < 0.25 else {}
+        key = KEYS[chance.choice("ABCD")]
+        made.append(pki.authority(name, issuer, key=key, identifiers=chance.random() < 0.5, **fault))
+    return [pki.issue("web", made[-1], names=["web.example.test"]), *reversed(made)]
+
+
+@pytest.mark.slow
+def test_parsed_intermediates_are_checked_like_sent_ones() -> None:
+    outcomes = []
+    for seed in range(200):
+        path = tuple(each.facts for each in single_path(random.Random(seed)))
+        as_sent = openssl.verify(path[:-1], path[-1:], partial=False)
+        outcomes.append(openssl.accepts(path))
+        assert not (outcomes[-1] and as_sent.refusal), (seed, as_sent.refusal)
+        has_namesakes = len({each.subject for each in path}) < len(path)
+        assert has_namesakes or outcomes[-1] == (not as_sent.refusal), seed
+    assert 20 < sum(outcomes) < 180
+
+
+def test_an_intermediate_with_the_name_of_its_root_is_refused_as_by_clients() -> None:
+    root = pki.authority("A", identifiers=False)
+    namesake = pki.authority("A", root, identifiers=False)
+    leaf = pki.issue("web", namesake, names=["web.example.test"], identifiers=False)
+    sent = (leaf.facts, namesake.facts)
+    assert openssl.verify(sent, (root.facts,), partial=False).refusal
+    assert not openssl.accepts((*sent, root.facts))
+    assert paths(sent, Roots([root.facts]), NOW).best is None
