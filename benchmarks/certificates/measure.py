@@ -80,9 +80,14 @@ def rate_table(measured: Sequence[tuple[str, bool, list[Run]]]) -> str:
     rows = []
     for name in dict.fromkeys(name for name, _, _ in measured):
         cells = {dead: runs for other, dead, runs in measured if other == name}
-        cpu = [run.cpu / (run.answered or 1) * 1000 for run in cells[False] if run.cpu is not None]
-        rows.append([name, *(_cell(cells.get(dead, [])) for dead in (False, True)), f"{statistics.median(cpu):.2f} ms" if cpu else "-", cells[False][0].group])
+        cost = f"{_milliseconds(cells[False]):.2f} ms" if cells[False][0].cpu is not None else "-"
+        rows.append([name, *(_cell(cells.get(dead, [])) for dead in (False, True)), cost, cells[False][0].group])
     return table(["servers a second, until the last living one was done", "all live", "5 % dead", "processor time each", "key exchange"], rows)
+
+
+def _milliseconds(runs: Sequence[Run]) -> float:
+    """Return the median of the processor time for each server."""
+    return statistics.median(run.cpu / (run.answered or 1) * 1000 for run in runs if run.cpu is not None)
 
 
 def _cell(runs: Sequence[Run]) -> str:
@@ -129,6 +134,8 @@ def goals(measured: Sequence[tuple[str, bool, list[Run]]], others: dict[str, dic
     ours = rate.get((OURS, False))
     if (ONE_KEY, False) in rate and (OTHER, False) in rate:  # both then do the same work
         yield Goal(f"percent of {OTHER}'s rate", 100 * rate[ONE_KEY, False] / rate[OTHER, False], 50)
+        cost = {name: _milliseconds(runs) for name, dead, runs in measured if name in (ONE_KEY, OTHER) and not dead}
+        yield Goal(f"percent of {OTHER}'s processor time", 100 * cost[ONE_KEY] / cost[OTHER], 100, most=True)
     if ours is not None:
         yield Goal("percent of its own rate, with 5 % dead", 100 * rate[OURS, True] / ours, 80)
     for name, found in others.items():

@@ -57,12 +57,13 @@ def test_goals() -> None:
     measured = [
         ("certificate_expiry_info", False, [Run(1, 1000), Run(1, 1400), Run(1, 1500)]),
         ("certificate_expiry_info", True, [Run(1, 1300)]),
-        ("certificate_expiry_info with one key", False, [Run(1, 1400)]),
-        ("blackbox_exporter", False, [Run(1, 3000)]),
+        ("certificate_expiry_info with one key", False, [Run(1, 1400, cpu=1.4)]),
+        ("blackbox_exporter", False, [Run(1, 3000, cpu=3.3)]),
     ]
     found = {goal.name: goal.met for goal in measure.goals(measured, {"5000 PEM files": {"seconds": 2.5}, "10000 Secrets": {"memory": 63 << 20}})}
     assert found == {
         "percent of blackbox_exporter's rate": False,
+        "percent of blackbox_exporter's processor time": True,
         "percent of its own rate, with 5 % dead": True,
         "5000 PEM files, seconds": False,
         "10000 Secrets, MiB": True,

@@ -26,6 +26,8 @@ from machine import ending_with_us, wait_for
 CHECKOUT = Path(__file__).resolve().parents[2]
 ANSIBLE = "ansible==12.3.0"  # contains community.crypto
 _DEADLINE = 600.0
+# A machine's settings may prefer a costlier key exchange. They don't apply to blackbox_exporter.
+_OPENSSL_DEFAULTS = {"OPENSSL_CONF": os.devnull}
 
 
 @dataclass(frozen=True)
@@ -83,7 +85,7 @@ def community_crypto() -> Path:
 
 def run(argv: Sequence[str], folder: Path, stdin: str = "", env: dict[str, str] | None = None) -> str:
     """Return the output of a program. If it fails, the error has its last lines."""
-    environment = {**os.environ, "HOME": str(folder), **(env or {})}
+    environment = {**os.environ, "HOME": str(folder), **_OPENSSL_DEFAULTS, **(env or {})}
     done = subprocess.run(ending_with_us(argv), env=environment, input=stdin, capture_output=True, cwd=folder, timeout=_DEADLINE, text=True, check=False)
     if done.returncode:
         raise RuntimeError(f"{' '.join(argv)[:300]} ended with status {done.returncode}: {(done.stdout + done.stderr)[-3000:]}")
@@ -142,8 +144,9 @@ class Blackbox:
         with self._running(folder) as address:
             argv = [str(self.binary), "scrape", "-workers", "64", "-url", f"http://{address}/probe?module=tls&target="]
             found = json.loads(run(argv, folder, "".join(f"{target.address}\n" for target in targets)))
-            before = _processor_time()
-        return Run(found["seconds"], found["answered"], found["last"], _processor_time() - before)  # of blackbox_exporter, which has just ended
+            before = processor_time()
+        used = processor_time() - before  # of blackbox_exporter, which has just ended
+        return Run(found["seconds"], found["answered"], found["last"], used)
 
     @contextmanager
     def _running(self, folder: Path) -> Iterator[str]:
@@ -177,7 +180,7 @@ class GetCertificate:
         return Run(seconds[1] - seconds[0], len(targets) - 1)
 
 
-def _processor_time() -> float:
+def processor_time() -> float:
     """Return the processor time of all programs that have ended, in seconds."""
     times = os.times()
     return times.children_user + times.children_system

@@ -66,6 +66,7 @@ func serve(arguments []string) {
 		number, _ := strconv.Atoi(strings.TrimPrefix(strings.SplitN(hello.ServerName, ".", 2)[0], "h"))
 		return leaves[number%len(leaves)], nil
 	}}
+	config.CurvePreferences = []tls.CurveID{tls.X25519} // the same key exchange for all clients
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	check(err)
 	go func() {
