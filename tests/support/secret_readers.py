@@ -71,11 +71,21 @@ def variables_of(container: dict[str, Any]) -> dict[str, set[str]]:
     return found
 
 
+def projected(container: dict[str, Any], pod: dict[str, Any]) -> list[tuple[str, str]]:
+    """Return the path and the Secret of each file that a container has from a projected volume."""
+    sources = {each["name"]: each.get("projected", {}).get("sources", ()) for each in pod["volumes"]}
+    mounts = container.get("volumeMounts", ())
+    mounted = [(each["mountPath"], source) for each in mounts for source in sources.get(each["name"], ())]
+    secrets = [(folder, source["secret"]) for folder, source in mounted if "secret" in source]
+    return [(f"{folder}/{item['path']}", secret["name"]) for folder, secret in secrets for item in secret["items"]]
+
+
 def reachable(container: dict[str, Any], pod: dict[str, Any]) -> set[str]:
     """Return the Secrets that a released container can read in any way."""
     mounted = {each["name"] for each in container.get("volumeMounts", ())}
     found = {each["secret"]["secretName"] for each in pod["volumes"] if each["name"] in mounted and "secret" in each}
     found |= {each["secretRef"]["name"] for each in container.get("envFrom", ()) if "secretRef" in each}
+    found |= {name for _, name in projected(container, pod)}
     return found.union(*variables_of(container).values())
 
 

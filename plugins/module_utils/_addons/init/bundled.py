@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init.fold
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.leftovers import as_a_host
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.passwords import mark
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.rendered import NAMESPACE, Rendered
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_readers
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_files, secret_keys, secret_readers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.credentials import is_credential, plain_variables, without_replaced
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
@@ -192,6 +192,32 @@ def _set_secrets(draft: Draft, rendered: Rendered, workloads: Sequence[Found], s
         if name not in draft.variables and VARIABLE.fullmatch(name):
             address = replaced.get(request.name) if rendered.runs_ours(request.container) else None
             draft.variables[Word(name, request.workload.file)] = address or draft.secret(name)
+    by_entry = {request.entry: name for request, name in readers.sources.items() if name in draft.own}
+    _set_files(draft, rendered, workloads, setting, by_entry)
+
+
+def _set_files(
+    draft: Draft,
+    rendered: Rendered,
+    workloads: Sequence[Found],
+    setting: Setting,
+    variables_by_entry: Mapping[tuple[str, str], str],
+) -> None:
+    """Give each mounted key a secret: that of its variable, if it has one. A replaced server's password is gone."""
+    replaced = [each for each in rendered.of_kind(*pods.LASTING) if server_in(each) and each not in workloads]
+    of_servers = _uses_of_secrets(replaced)
+    # Another variant may have another Secret at the same path, but never at the same time.
+    distinct = list({each.title: each for each in reversed(workloads)}.values())[::-1]
+    paths = secret_files.paths_in_score(distinct, _keys_of_secrets(rendered, setting), setting)
+    for path, (secret, key) in paths.items():
+        if secret not in of_servers:
+            name = variables_by_entry.get((secret, key)) or f"{secret}/{key}"
+            draft.container.setdefault("files", {})[path] = {"content": draft.secret(name)}
+
+
+def _keys_of_secrets(rendered: Rendered, setting: Setting) -> dict[str, list[str]]:
+    """Production's Secret outranks that of another variant."""
+    return secret_keys.in_files(rendered.of_kind("Secret")[::-1], setting)
 
 
 def _uses_of_secrets(workloads: Sequence[Found]) -> dict[str, str]:
@@ -205,15 +231,18 @@ def _uses_of_secrets(workloads: Sequence[Found]) -> dict[str, str]:
     return uses
 
 
-def ask_about_secrets(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> list[str]:
+def ask_about_secrets(draft: Draft, rendered: Rendered, workloads: Sequence[Found], setting: Setting) -> list[str]:
     """Ask once about all that score.yaml does not take over from the pods' Secrets, and return their names."""
     uses = _uses_of_secrets(workloads)
-    lost = [f"Secret/{name} was mounted as files" for name, use in uses.items() if use == "volume"]
+    mounted = secret_files.mounted(workloads, _keys_of_secrets(rendered, setting), setting)
+    lacking = [each for each in mounted if not each.key or each.target not in draft.container.get("files", {})]
+    lost = list(dict.fromkeys(f"Secret/{each.secret} was mounted at {each.target}" for each in lacking))
     unknown = [name for name, use in uses.items() if use == "container" and not _entries(rendered, "Secret", name)]
     lost += [f"the files do not show the variables of Secret/{name}" for name in unknown]
     listed = [f"{', '.join(draft.own)} came from a Secret, so you set each anew"] if draft.own else []
     if lost:
-        way = "list each variable under metadata.slipway.secrets, and each file under `files` in the container"
+        way = "list each variable under metadata.slipway.secrets"
+        way += f"; for each file, {secret_files.how_to_set('PATH')}" if lacking else ""
         way += "; name a Secret's keys under manifests.secretKeys, so that only its readers get them" if unknown else ""
         text = f"Does {draft.name} need more from its Secrets than score.yaml gives it?"
         draft.question(Topic.KEYS, text, "; ".join([*lost, *listed]), Answer("No"), Answer("Yes", do=way))

@@ -148,8 +148,9 @@ def _objects(draft: Draft, found: Rendered) -> None:
     workloads = [each for each in found.of_kind(*pods.WORKLOADS) if each.title not in {one.title for one in omitted}]
     kept = _kept(draft, found, workloads)
     omitted += [each for each in workloads if each not in kept]
-    bundled.connect(draft, found, kept, replace(_setting(draft), omit=("Secret",)))
-    secrets = bundled.ask_about_secrets(draft, found, kept)
+    without_secrets = replace(_setting(draft), omit=("Secret",))
+    bundled.connect(draft, found, kept, without_secrets)
+    secrets = bundled.ask_about_secrets(draft, found, kept, without_secrets)
     ingresses.describe(draft, found)
     accounts = {str(pods.spec(each).get("serviceAccountName", "default")) for each in kept}
     accounts -= {"default", draft.name, *(each.name for each in found.of_kind("ServiceAccount"))}
@@ -271,6 +272,7 @@ def _findings(draft: Draft) -> Sequence[Finding]:
     ports = {(each["port"], each["targetPort"], each.get("protocol", "TCP")) for each in draft.ports.values()}
     offered = () if "dns" in draft.resources else ("/",)  # the answer that adds this route needs its waiver
     declared = parts.Declared(set(draft.variables), ports, set(draft.resources), (), migrates=False, routed=offered)
+    declared = replace(declared, files=dict.fromkeys(draft.container.get("files", ()), ""))
     root = draft.project.folder.root
     findings = load.load(_setting(draft), root, rendered.NAMESPACE, declared).findings
     return [replace(each, file=each.file and posixpath.relpath(each.file, root)) for each in findings]

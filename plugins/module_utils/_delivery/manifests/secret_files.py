@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import PurePosixPath
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys, secret_requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
@@ -38,6 +38,15 @@ class _Request(secret_requests.Request):
         return _SECOND_PATHS + f"{self.secret}/{self.key}".removeprefix(f"{pods.OF_SCORE}/")
 
 
+class Mounted(NamedTuple):
+    """Without a ``key``, ``target`` is a mount that is optional, or whose files are unknown."""
+
+    workload: Found
+    target: str
+    secret: str
+    key: str
+
+
 def reserve(
     workloads: Sequence[Found],
     secrets: Mapping[str, Sequence[str]],
@@ -58,9 +67,70 @@ def reserve(
                 mounts.setdefault(id(each.container), []).append(mount)
             else:
                 findings.append(_refusal(each, target))
+    findings += _undelivered(workloads, secrets, setting, files)
     for workload in workloads:
         _rewrite(pods.of_any(workload), mounts, setting)
     return findings
+
+
+def mounted(workloads: Sequence[Found], secrets: Mapping[str, Sequence[str]], setting: Setting) -> Iterator[Mounted]:
+    """Yield each file that a container has from an omitted Secret, and each folder whose files are in doubt."""
+    for workload in workloads:
+        pod = pods.of_any(workload)
+        volumes = {str(each.get("name")): each for each in items(pod, "volumes")}
+        for mount in (each for container in pods.containers(pod) for each in items(container, "volumeMounts")):
+            for source in pods.sources(volumes.get(str(mount.get("name")), {})):
+                if _is_omitted(source, setting) and (name := _name_of(source)) != pods.OF_SCORE:
+                    keys = _keys_by_target(mount, below(source, "secret"), secrets.get(name))
+                    yield from (Mounted(workload, target, name, key) for target, key in keys.items())
+
+
+def _keys_by_target(mount: Mapping[str, Any], secret: Mapping[str, Any], known: Sequence[str] | None) -> dict[str, str]:
+    folder, part = PurePosixPath(str(mount.get("mountPath"))), str(mount.get("subPath") or "")
+    keys = {str(each.get("path")): str(each.get("key")) for each in items(secret, "items")}
+    is_unknown = not keys and known is None and not part
+    if is_unknown or secret.get("optional") is True or "subPathExpr" in mount:
+        return {str(folder): ""}
+    keys = keys or {key: key for key in ([part] if known is None else known)}
+    inside = {PurePosixPath(path): key for path, key in keys.items() if PurePosixPath(path).is_relative_to(part)}
+    return {str(folder / path.relative_to(part)): key for path, key in inside.items()}
+
+
+def paths_in_score(
+    workloads: Sequence[Found],
+    secrets: Mapping[str, Sequence[str]],
+    setting: Setting,
+) -> dict[str, tuple[str, str]]:
+    """Return the Secret and the key for each path that `files` needs, so that no container loses a known file."""
+    paths: dict[str, tuple[str, str]] = {}
+    for file in (each for each in mounted(workloads, secrets, setting) if each.key):
+        requests = _of_file(file.target, workloads, secrets, setting)
+        for each in requests:
+            entry = each.secret, each.key
+            if each is requests[0]:
+                paths[file.target] = entry
+            elif entry == (file.secret, file.key) != paths[file.target]:
+                paths[each.second_path] = entry
+    return paths
+
+
+def _undelivered(
+    workloads: Sequence[Found],
+    secrets: Mapping[str, Sequence[str]],
+    setting: Setting,
+    files: Collection[str],
+) -> Iterator[Finding]:
+    """The program may do without, as when a resource has replaced the server that the file was for."""
+    for each in mounted(workloads, secrets, setting):
+        if each.key and each.target not in files:
+            message = f"does not get {each.target}, which it had from the Secret {each.secret}"
+            yield each.workload.warning(message, f"if it needs that file, {how_to_set(each.target)}")
+
+
+def how_to_set(target: str) -> str:
+    file = f'{target}: {{content: "${{resources.NAME.value}}"}}'
+    resource = "NAME: {type: secret, class: own}"
+    return f"write `{file}` under the container's `files` in score.yaml, and `{resource}` under `resources`"
 
 
 def second_paths(container: Mapping[str, Any]) -> list[tuple[str, str]]:

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writ
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, pods, secret_files, secret_keys
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Parts
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_secrets, adoption, configuration, disk, pod
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import adopted_secrets, adoption, configuration, disk, nested_files, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import literal
@@ -56,6 +56,7 @@ def spec(context: Context, owner: Found, config: Configuration) -> Manifest:
     if program is not None:  # a Helm test may have another image
         made["containers"].sort(key=lambda each: each["name"] != program["name"])
     made["volumes"] = _volumes(context, owner, written, config)
+    made = nested_files.joined(made, {volume["name"] for volume in written.get("volumes", ())} - secrets)
     if context.process and context.process.companion:  # the service's settings and user must not restart a database
         used = {mount["name"] for each in pods.containers(made) for mount in each["volumeMounts"]}
         made["volumes"] = [each for each in made["volumes"] if each["name"] in used]

@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers
 from support import stored
 from support.own_manifests import IMAGE, check, database, deployment, pod, put, render, service, thing
-from support.secret_readers import assert_kept_apart, generated, reachable, taking, variables_of
+from support.secret_readers import assert_kept_apart, generated, projected, reachable, taking, variables_of
 
 VALUE = "xK3vQ9mZ2rT7wB5n"
 OMIT = {"omit": ["Secret"]}
@@ -210,6 +210,7 @@ def files_by_container(item: dict[str, Any]) -> dict[str, dict[str, str]]:
     for container, spec in containers_of(render(item)):
         mounts = [each for each in container["volumeMounts"] if "subPath" in each]
         found[container["name"]] = {each["mountPath"]: each["name"].removeprefix("binding-") for each in mounts}
+        found[container["name"]] |= {path: name.removeprefix("shop-") for path, name in projected(container, spec)}
         assert reachable(container, spec) == {f"shop-{name}" for name in found[container["name"]].values()}
     return found
 
@@ -257,3 +258,36 @@ def test_the_advice_for_a_credential_keeps_a_plain_variable_of_its_name(tmp_path
     assert (reachable(application, spec), variables_of(application)["PASSWORD"]) == (set(), set())
     assert variables_of(bundled)["PASSWORD"]
     assert VALUE not in json.dumps(rendered.definitions)
+
+
+SETTINGS = {"name": "settings", "items": [{"key": "a", "path": "a"}, {"key": "b", "path": "db/id"}]}
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        {"projected": {"sources": [{"configMap": SETTINGS}, {"secret": {"name": "app"}}]}},
+        {"configMap": SETTINGS | {"defaultMode": 0o444}},
+    ],
+)
+def test_a_file_below_a_mounted_config_map_joins_its_volume(tmp_path: Path, source: Any) -> None:
+    """The kubelet can't mount a file there: kubernetes/kubernetes#61545."""
+    main = mounting("shop", source, f"{IMAGE}:1")
+    sidecar = {"name": "proxy", "image": "proxy:2", "volumeMounts": [{"name": "keys", "mountPath": "/other"}]}
+    main["spec"]["template"]["spec"]["containers"].append(sidecar)
+    settings = thing("ConfigMap", "settings", data={"a": "1", "b": "2"})
+    spec = pod(render(with_files(tmp_path, [main, settings], {"/keys/db/id": "one"})))
+    volumes = {each["name"]: each for each in spec["volumes"]}
+    mounts = [container["volumeMounts"] for container in spec["containers"]]
+    own, other = ({each["mountPath"]: volumes[each["name"]] for each in one} for one in mounts)
+    assert [path for path in own if path.startswith("/keys")] == ["/keys"]
+    kept, added = own["/keys"]["projected"]["sources"]
+    assert kept["configMap"]["items"] == SETTINGS["items"][:1]
+    assert added == {"secret": {"name": "shop-one", "items": [{"key": "value", "path": "db/id", "mode": 0o440}]}}
+    assert "shop-one" not in str(other)
+
+
+def test_a_mounted_key_without_a_file_is_named(tmp_path: Path) -> None:
+    objects = [mounting("shop", secret("app", a="a", b="b"), f"{IMAGE}:1")]
+    warnings = check(with_files(tmp_path, objects, {"/keys/a": "one"})).warnings
+    assert re.findall(r"does not get (\S+), which it had from the Secret app", str(warnings)) == ["/keys/b"]
