@@ -42,8 +42,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
     pods,
     selection,
     setting,
+    shapes,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD, EMPTY_LOOKUP
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
@@ -224,6 +225,9 @@ def _refused(draft: Draft, found: Rendered) -> list[Found]:
         selected = selection.select(rendering, _setting(draft), ())
         subjects = {finding.subject for finding in selected.findings if finding.refuses}
         refused |= {each.title: each for each in selected.others if each.title in subjects}
+        # Such an object would be refused if the lookup found something. An Ingress then has routes to write.
+        known = (*shapes.KINDS, *ingress_rules.KINDS)
+        refused |= {each.title: each for each in rendering.by_lookup if each.kind not in known}
         hooks = [each for each in selected.kept if each.kind == "Job"]
         refused |= {each.title: each for each in hooks if hooks[1:] or not _migrates(draft, each)}
     return [each for each in refused.values() if each.name]
@@ -304,7 +308,11 @@ def _tell_findings(draft: Draft, found: Rendered) -> None:
         is_asked = finding in dropped and draft.ports
         if finding.refuses or (finding.file and not is_asked):
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
-            draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, finding.hint)
+            way = finding.hint
+            if finding.danger == EMPTY_LOOKUP.name:
+                waiver = f"{finding.danger}: [{', '.join(finding.waivable)}]"
+                way += f". Until then, a release stops; to accept this, write `{waiver}` in metadata.slipway.waivers"
+            draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, way)
             draft.awaits_changes |= finding.refuses
 
 

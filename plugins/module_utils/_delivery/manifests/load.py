@@ -180,7 +180,9 @@ def _of_lookups(rendered: Rendering, selected: Selection, setting: Setting) -> I
     for each in rendered.by_lookup:
         if each.title not in others and not setting.omits(each.kind, each.name):
             message = "depends on `lookup`, which finds nothing, so each release would be like the first"
-            warning = each.warning(message, f"decide by a value instead, or {each.omission}")
+            runs_the_service = each.kind in pods.LASTING and pods.program(each, setting)
+            omission = "" if runs_the_service or each.kind == "PersistentVolumeClaim" else f", or {each.omission}"
+            warning = each.warning(message, f"decide by a value instead{omission}")
             yield replace(warning, danger=EMPTY_LOOKUP.name, waivable=(each.title,))
 
 

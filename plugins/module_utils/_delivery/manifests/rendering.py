@@ -12,7 +12,17 @@ from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import NOT_UTF_8, RENDERED, RENDERED_OBJECTS, NotText, decode
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import dependencies, files, helm, kustomization, lookups, objects, restarts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import (
+    dependencies,
+    files,
+    helm,
+    kustomization,
+    lookups,
+    objects,
+    pods,
+    restarts,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import NAMESPACE, Finding, Found, Refused
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.programs import Program
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
@@ -21,6 +31,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 _TEMPLATE = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
 _ORIGIN = "config.kubernetes.io/origin"
 _ORIGIN_PATH = re.compile(r"^(?:path|configuredIn): (.+)$", re.MULTILINE)
+_CREATED_ONCE = ("PersistentVolumeClaim", "ServiceAccount")
+"""A chart may leave these out once they exist. A release that has them again keeps them as they are."""
 
 
 @dataclass(frozen=True)
@@ -129,9 +141,18 @@ def _if_found(outcome: lookups.Outcome, chart: str, namespace: str) -> list[Foun
 
 
 def _differing(usual: Sequence[Found], others: Sequence[Found]) -> list[Found]:
-    of_usual, of_others = (list(map(restarts.essence, each)) for each in (usual, others))
-    gone = [each for each, essence in zip(usual, of_usual, strict=True) if essence not in of_others]
-    return [*gone, *(each for each, essence in zip(others, of_others, strict=True) if essence not in of_usual)]
+    autoscalers = [each for each in usual if each.kind == "HorizontalPodAutoscaler"]
+
+    def essence(found: Found) -> Object:
+        body = restarts.essence(found)
+        if any(pods.belongs(autoscaler, found) for autoscaler in autoscalers) and objects.below(body, "spec"):
+            body["spec"].pop("replicas", None)  # a release keeps the autoscaler's number, too
+        return body
+
+    of_usual, of_others = (list(map(essence, each)) for each in (usual, others))
+    gone = [each for each, body in zip(usual, of_usual, strict=True) if body not in of_others]
+    gone = [each for each in gone if each.kind not in _CREATED_ONCE]
+    return [*gone, *(each for each, body in zip(others, of_others, strict=True) if body not in of_usual)]
 
 
 def _of_templates(output: str, chart: str, is_strict: bool) -> list[Found]:

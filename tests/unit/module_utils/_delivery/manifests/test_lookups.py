@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import actions, dependencies
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import dangers
-from support.own_manifests import chart, check, deployment, put
+from support.own_manifests import chart, check, claim, deployment, put, thing
 
 CALL = '(lookup "v1" "Secret" .Release.Namespace "db")'
 READS = [
@@ -100,6 +100,31 @@ def test_a_failure_beside_a_secret_may_hide_a_job_and_can_be_waived(tmp_path):
     described["metadata"]["slipway"]["waivers"] = {"empty_lookup": ["chart/templates/db.yaml"]}
     put(tmp_path, {"score.yaml": [described]})
     settle(item)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("helm")
+def test_the_running_replicas_matter_only_without_an_autoscaler(tmp_path):
+    replicas = f"{{{{ with {CALL} }}}}{{{{ .spec.replicas }}}}{{{{ else }}}}2{{{{ end }}}}"
+    templates = {"web.yaml": yaml.safe_dump(deployment(replicas="HERE")).replace("HERE", replicas)}
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "shop"}
+    spec = {"scaleTargetRef": target, "maxReplicas": 3}
+    autoscaler = thing("HorizontalPodAutoscaler", "shop", "autoscaling/v2", spec=spec)
+    settle(chart(tmp_path / "scaled", templates | {"autoscaler.yaml": [autoscaler]}))
+    with pytest.raises(InvalidInput, match="decide by a value instead; to accept this"):
+        settle(chart(tmp_path / "fixed", templates))
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("helm")
+def test_a_claim_may_be_created_only_once_but_not_differ(tmp_path):
+    volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
+    main = deployment(container={"volumeMounts": [{"name": "data", "mountPath": "/data"}]}, pod={"volumes": volumes})
+    once = yaml.safe_dump_all([claim("data"), thing("ServiceAccount", "shop")])
+    settle(chart(tmp_path / "once", {"web.yaml": [main], "a.yaml": f"{{{{ if not {CALL} }}}}\n{once}{{{{ end }}}}"}))
+    resized = once.replace("2Gi", f"{{{{ if {CALL} }}}}9Gi{{{{ else }}}}2Gi{{{{ end }}}}")
+    with pytest.raises(InvalidInput, match=r"empty_lookup: \[PersistentVolumeClaim/data\]"):
+        settle(chart(tmp_path / "resized", {"web.yaml": [main], "a.yaml": resized}))
 
 
 @pytest.mark.parametrize("seed", range(20))
