@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import Any, TypeVar
 
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init import preferred
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init import images, preferred
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import is_for_developers
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import DOCKERFILE, Folder, Word, is_aside, joined, place
 
@@ -20,12 +20,24 @@ _WITH_A_DEFAULT = re.compile(r"\$\{\w+:?-([^{}]*)\}")
 _ASSIGNMENT = re.compile(r"""(?m)^[ \t]*(?:export )?(\w+) *(?:[?:]?= *|: +)["']?([^\s"'#]+)["']? *(?![^\n])""")
 """A variable of a Makefile, a script or a pipeline."""
 _VARIABLE = re.compile(r"\$(?:\((\w+)\)|\{(\w+)\}|(\w+))")
+_EXPRESSION = re.compile(r"\$\{\{ *(?:env\.|variables\.)?([\w.-]+) *\}\}")
+"""A variable of GitHub or Azure."""
+_IN_TWO_LINES = re.compile(r"(?m)(?:- name: +(\w+)|(\w+):) *\n[ \t]+value:")
+"""A variable of Azure, or one of GitLab with a description."""
+_DEEPEST_VARIABLE, _MOST_INNER = 3, 5
+"""A value may have further variables. These limits keep a file from growing without bounds."""
 _CONTEXT = re.compile(r"(?m)^(?:context|build): ([\w./-]+)(?![^\n])")
 _DEPLOYS = re.compile(r"\bhelm (?!lint|dep)|\b(?:kustomize|kubectl) |\brepoURL: ")
 """A command that renders or applies files, or the source of an application of Argo CD."""
 _BUILDS = re.compile("build|context|erfile")
 _TELLING = re.compile(f"{_DEPLOYS.pattern}|{_BUILDS.pattern}")
 _PUSH = re.compile(r"(?<![a-z]-)push\b(?!: false)|--destination\b", re.IGNORECASE)
+
+
+class Passage(Word):
+    """A command or a step, with the values of its variables. ``written``: the same with their names."""
+
+    written: str = ""
 
 
 def narrowed(candidates: Sequence[_Candidate], *signs: Callable[[_Candidate], object]) -> list[_Candidate]:
@@ -37,29 +49,44 @@ def narrowed(candidates: Sequence[_Candidate], *signs: Callable[[_Candidate], ob
 
 
 @lru_cache(maxsize=1)
-def _passages(folder: Folder) -> list[Word]:
+def _passages(folder: Folder) -> list[Passage]:
     """Return each command and each step. Its place is its file, and the keys above it."""
-    found: list[Word] = []
+    found: list[Passage] = []
     for file in folder.of_operations:
         is_near = file.startswith(".") or file.count("/") <= 1
         counts = is_near and not (is_aside(file) or preferred.is_for_development(file) or DOCKERFILE.fullmatch(file))
         if counts and not file.endswith(".json") and _TELLING.search(text := folder.glance(file)):
             written = _of_value(folder.documents(file) if file.endswith((".yaml", ".yml")) else text, file)
             constants = _constants(text)
-            found += (Word(_expanded(passage, constants), passage.where) for passage in written)
+            found += (_expanded(passage, constants) for passage in written)
     return found
 
 
 def _constants(text: str) -> dict[str, str]:
-    """Return the variables to which a file gives a single value, which no other variable is part of."""
-    pairs = set(_ASSIGNMENT.findall(_WITH_A_DEFAULT.sub(r"\1", text)))
+    """Return the variables to which a file gives a single value."""
+    pairs = set(_ASSIGNMENT.findall(_IN_TWO_LINES.sub(r"\1\2:", _in_one_form(text))))
     counts = Counter(name for name, _ in pairs)
-    return {name: value for name, value in pairs if counts[name] == 1 and "$" not in value}
+    return {name: value for name, value in pairs if counts[name] == 1 and value.count("$") <= _MOST_INNER}
 
 
-def _expanded(passage: str, constants: Mapping[str, str]) -> str:
-    with_defaults = _WITH_A_DEFAULT.sub(r"\1", passage)
-    return _VARIABLE.sub(lambda found: constants.get("".join(found.groups("")), found[0]), with_defaults)
+def _in_one_form(text: str) -> str:
+    """Write each variable as ${NAME}, or as its default."""
+    plain = _EXPRESSION.sub(lambda found: "${" + re.sub(r"\W", "_", found[1]) + "}", text)
+    return _VARIABLE.sub(lambda found: "${" + "".join(found.groups("")) + "}", _WITH_A_DEFAULT.sub(r"\1", plain))
+
+
+def _expanded(word: Word, constants: Mapping[str, str]) -> Passage:
+    text = written = _in_one_form(word)
+    for _ in range(_DEEPEST_VARIABLE):
+        text = _VARIABLE.sub(lambda found: constants.get(found[2], found[0]), text)
+    passage = Passage(text, word.where)
+    passage.written = written
+    return passage
+
+
+def names(passage: Passage, image: str) -> bool:
+    """The manifests may name an image by the same variable as the pipeline."""
+    return images.is_named_in(image, passage) or images.is_named_in(image, passage.written)
 
 
 def deployments(folder: Folder) -> list[str]:
@@ -90,7 +117,7 @@ def pushes(passage: str) -> bool:
     return bool(_PUSH.search(passage))
 
 
-def builds(folder: Folder) -> Iterator[tuple[str, str]]:
+def builds(folder: Folder) -> Iterator[tuple[str, Passage]]:
     """Yield each passage that builds a single Dockerfile, after that file."""
     for passage in filter(_BUILDS.search, _passages(folder)):
         contexts = _CONTEXT.findall(passage)

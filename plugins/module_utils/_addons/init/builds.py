@@ -158,7 +158,7 @@ def _dockerfile_of_service(subject: _Subject, own: str, context: str, taken: Seq
 def meant_for(project: Project, image: str, default: str = "") -> list[str]:
     """Return the Dockerfiles that the team's own files tie to an image. Only a pushed build outranks ``default``."""
     files, built = _candidates(project.folder), automation.builds(project.folder)
-    naming = [(file, passage) for file, passage in built if file in files and images.is_named_in(image, passage)]
+    naming = [(file, passage) for file, passage in built if file in files and automation.names(passage, image)]
     tied = [file for file, _ in naming]
     if default and not any(automation.pushes(passage) for _, passage in naming):
         tied = [default] if default in preferred.DOCKERFILES else [default, *tied]
@@ -248,7 +248,7 @@ def _possible_stages(parsed: parsing.File, rivals: Sequence[str], own: str | Non
 def _targets(subject: _Subject, file: str, is_shared: bool) -> set[str]:
     """Return the stages that the team builds for the image. Of a shared file, a push alone may be another image's."""
     passages = [passage for built, passage in automation.builds(subject.project.folder) if built == file]
-    naming = [each for each in passages if images.is_named_in(subject.image, each)]
+    naming = [each for each in passages if automation.names(each, subject.image)]
     pushing = [] if is_shared else list(filter(automation.pushes, passages))
     passages = automation.narrowed(naming or pushing, automation.pushes)
     return {target.lower() for passage in passages for target in _TARGET.findall(passage)}

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import text_in
@@ -37,7 +37,7 @@ class Word(str):
 
     where: str
 
-    def __new__(cls, text: str, where: str = "") -> Word:
+    def __new__(cls, text: str, where: str = "") -> Self:
         word = super().__new__(cls, text)
         word.where = where
         return word

@@ -27,6 +27,8 @@ _ENVIRONMENT = re.compile(
 _PRODUCTION = ("prod", "production")
 _CHART = "Chart.yaml"
 _VALUES_OPTION = re.compile(r" (?:-f|--values)[ =](\S+)")
+_VARIABLE = re.compile(r"(\$\{\w+\})")
+_TOP = re.compile(r"\A\$\{\w+\}/")
 _READ_VALUE = re.compile(r'\.Values(?:\.| ")([\w-]+)')
 _YAML = (".yaml", ".yml")
 _KEYS_OF_AN_OBJECT = [re.compile(rf"""\b{key}["']?\s*:""") for key in ("apiVersion", "kind", "metadata")]
@@ -255,8 +257,9 @@ def _keys_in_templates(folder: Folder, chart: str) -> set[str]:
 
 def _chart(folder: Folder, chart: str) -> list[Candidate]:
     """Only its exact name or the team's own command makes a file that of production. It may hold an allowlist."""
-    usual, layers = Source(Tool.HELM, (chart,)), _layers(folder, chart)
-    values = _values_files(folder, chart) | {file: True for each in layers for file in each}
+    usual, values = Source(Tool.HELM, (chart,)), _values_files(folder, chart)
+    layers = _layers(folder, chart, values)
+    values |= {file: True for each in layers for file in each}
     pairs, fitting = [], []
     for file in [file for file, is_likely in values.items() if is_likely]:
         path = posixpath.relpath(file, chart)
@@ -283,14 +286,35 @@ def _with_values_of_production(
     return chosen if is_sure else [*chosen, candidate]
 
 
-def _layers(folder: Folder, chart: str) -> list[tuple[str, ...]]:
+def _layers(folder: Folder, chart: str, candidates: Collection[str]) -> list[tuple[str, ...]]:
     """Return the values files of each Helm command that names no other chart, in its order."""
     others = set(_folders_with(folder.of_operations, _CHART)) - {chart, "."}
     usable = {file for file in folder.of_operations if file.endswith(_YAML)} - {joined(chart, "values.yaml")}
-    commands = [each for each in automation.deployments(folder) if "helm " in each and "\n" not in each]
-    own = [each for each in commands if others.isdisjoint(automation.words(each))]
+    commands = [each for each in map(_as_command, automation.deployments(folder)) if "helm " in each]
+    own = [each for each in commands if "\n" not in each and others.isdisjoint(automation.words(each))]
+    own = [filled for each in own for filled in _for_each_environment(each, candidates)]
     layers = [tuple(file for file in _values_in(each, chart) if file in usable) for each in own]
     return list(dict.fromkeys(filter(None, layers)))
+
+
+def _as_command(passage: str) -> str:
+    """Write the source of an application of Argo CD as Helm's command. Its files count from the chart."""
+    paths, files = (re.findall(rf"(?m)^{key}: (\S+)", passage) for key in ("path", "valueFiles"))
+    if not (paths and files):
+        return passage
+    options = (f"-f {file if file.startswith('$') else joined(paths[0], file)}" for file in files)
+    return " ".join(["helm template", paths[0], *options])
+
+
+def _for_each_environment(command: str, candidates: Collection[str]) -> list[str]:
+    """Fill in each value that gives a file for a variable inside a path, as in values-${ENV}.yaml."""
+    paths = [_TOP.sub("", each.strip("\"'")) for each in _VALUES_OPTION.findall(command)]
+    commands = []
+    for start, variable, end in (parts for path in paths if len(parts := _VARIABLE.split(path)) == 3):
+        pattern = rf"(?:.*/)?{re.escape(start.lstrip('./'))}([^/]+){re.escape(end)}"
+        found = filter(None, (re.fullmatch(pattern, file) for file in candidates if end))
+        commands += [command.replace(variable, each[1]) for each in found]
+    return commands or [command]
 
 
 def _values_in(command: str, chart: str) -> list[str]:

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._addons.init impo
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.choices import NONE
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.draft import Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._addons.init.folder import leaves
-from ansible_collections.slipway.platform.plugins.module_utils._addons.init.manifest_files import Candidate, environment
+from ansible_collections.slipway.platform.plugins.module_utils._addons.init.manifest_files import Candidate, environment, is_for_another_environment
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import ingress_rules, pods, rendering
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, Refused, items
@@ -168,8 +168,10 @@ def _unrendered(project: Project, candidate: Candidate, findings: Sequence[Findi
     lines = [f"{each.file}: {each.message}{hints.get(each, '')}" for each in findings]
     lines.append(f"Correct that, {OTHER_FILES}")
     if candidate.usual.tool is Tool.HELM and not hints:
-        lines.append("If a value is missing, set it in a new file. A stand-in will do for your image or a Secret. Run:")
-        lines.append(f"  {project.command(manifests=candidate.path, values=[*candidate.production.values, 'FILE'])}")
+        given = candidate.production.values
+        others = [file for file in candidate.values if file not in given and not is_for_another_environment(file)]
+        lines.append("If a value is missing, add a file that has it. A stand-in will do for your image or a Secret:")
+        lines += [f"  {project.command(manifests=candidate.path, values=[*given, file])}" for file in (*others, "FILE")]
     return InvalidInput("\n".join([f"{candidate.path} can't be rendered:", *lines]))
 
 
@@ -230,7 +232,7 @@ def _likeliest(project: Project, programs: Sequence[Program], objects: Sequence[
 
     return automation.narrowed(
         programs,
-        lambda each: any(images.is_named_in(image(each), passage) for passage in passages),
+        lambda each: any(automation.names(passage, _repository(each)) for passage in passages),
         lambda each: label(image(each)) in names,
         lambda each: not images.known(image(each)).kind,
         lambda each: any(name in label(image(each)) for name in names),

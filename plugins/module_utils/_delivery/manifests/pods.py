@@ -24,8 +24,14 @@ OF_SCORE = "score.yaml"
 """The name of a Secret that stands for the variables and files of score.yaml."""
 RESERVED = "reserved.score.yaml"
 """The same, for those that only the containers get that refer to them."""
-PLACEHOLDER = re.compile(r"\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*\})", re.ASCII)
-"""The text that envsubst replaces in a team's pipeline."""
+_FORMS = {
+    "$": re.compile(r"\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*\})", re.ASCII),
+    "<": re.compile("<[A-Z][A-Z0-9_]*>"),
+    "__": re.compile("__[A-Z][A-Z0-9_]*__"),
+    "%": re.compile("%[A-Z][A-Z0-9_]*%"),
+}
+PLACEHOLDER = re.compile("|".join(form.pattern for form in _FORMS.values()), re.ASCII)
+"""The text that envsubst or sed replaces in a team's pipeline."""
 # Controllers set or obey these, for example to take a pod out of the mesh.
 _OF_CONTROLLERS = re.compile(r"pod-template-hash|controller-(uid|revision-hash)|job-name|(.*\.)?istio\.io/.*")
 _RESERVED = re.compile(r"(.*\.)?(slipway\.platform|k8s\.io|kubernetes\.io|fluxcd\.io|argoproj\.io)/.*")
@@ -72,11 +78,11 @@ def containers(pod: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 def repository(image: str) -> str:
     """Return the full name of an image without tag and digest; "" if it is none. A chart may leave the tag empty.
 
-    A name with a placeholder stays as it is written.
+    A name with a placeholder stays as it is written, but with braces.
     """
     name = re.sub(r":[^/]*\Z", "", image.partition("@")[0])
     if PLACEHOLDER.search(name):
-        return name
+        return re.sub(r"\$(\w+)", r"${\1}", name)
     try:
         found = Reference.familiar(name)
     except InvalidInput:
@@ -91,9 +97,10 @@ def unfilled(found: Found, setting: Setting) -> Iterator[Finding]:
     text = json.dumps(found.body)
     for container in (each for each in containers(spec(found)) if is_own(each, setting)):
         text = text.replace(f'"image": {json.dumps(container["image"])}', "")
-    if PLACEHOLDER.search(text):
-        hint = "write its value. If the `$` is meant for a shell, give the image a name, also in score.yaml"
-        yield found.refusal("", f"has a placeholder with `$` besides the image {setting.image}", hint)
+    for sign, form in _FORMS.items():
+        if form.search(setting.image) and (other := form.search(text)):
+            hint = f"write the value of {other[0]}. If the program reads it, give the image a name, also in score.yaml"
+            yield found.refusal("", f"has a placeholder with `{sign}` besides the image {setting.image}", hint)
 
 
 def is_own(container: Mapping[str, Any], setting: Setting) -> bool:

@@ -23,6 +23,9 @@ CHART |= {"chart/templates/all.yaml": text(deployment(), service()), "Dockerfile
 BASE = {"k8s/base/app.yaml": text(deployment()), "k8s/base/kustomization.yaml": "resources: [app.yaml]\n"}
 KANIKO = "executor --dockerfile ${CI_PROJECT_DIR}/Dockerfile --target web --destination $CI_REGISTRY_IMAGE"
 WITH_VARIABLES = f"TO ?= {IMAGE}\nFILE := Dockerfile.alpine\nall:\n\tdocker build --push -f $(FILE) -t ${{TO}}:$(V) .\n"
+GITHUB = {"env": {"NAME": "alpine", "FILE": "Dockerfile.${{ env.NAME }}", "TO": IMAGE + ":${{ github.sha }}"}}
+GITHUB["jobs"] = {"a": {"steps": [{"with": {"push": True, "file": "${{ env.FILE }}", "tags": "${{env.TO}}"}}]}}
+BY_VARIABLE = "docker build --push --target $STAGE ."
 TWO_COMMANDS = "-f a.yaml -f b.yaml\nhelm upgrade shop $CHART --values=a.yaml,$TOP/c.yaml"
 TWO_PROGRAMS = f"{DOCKERFILE.replace('slim', 'slim AS web')}{DOCKERFILE.replace('slim', 'slim AS jobs')}"
 
@@ -75,6 +78,7 @@ def composed(**build):
         ({"Makefile": f"image:\n\tdocker build -t {IMAGE} \\\n -f Dockerfile.alpine .\n"}, ["Dockerfile.alpine"]),
         ({"Makefile": WITH_VARIABLES, "Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
         (pipeline(file="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
+        ({".github/workflows/a.yml": GITHUB, "Dockerfile": DOCKERFILE}, ["Dockerfile.alpine"]),
         (composed(dockerfile="Dockerfile.alpine") | {"Dockerfile": DOCKERFILE}, [None, "Dockerfile.alpine"]),
     ],
 )
@@ -101,6 +105,9 @@ def test_a_recipe_replaces_no_dockerfile_in_silence(tmp_path):
         (TWO_PROGRAMS, {}, ["web", "jobs"]),
         (TWO_PROGRAMS, pipeline(target="web"), ["web"]),
         (TWO_PROGRAMS, {".gitlab-ci.yml": {"image": {"script": [KANIKO]}}}, ["web"]),
+        (TWO_PROGRAMS, {".gitlab-ci.yml": {"variables": {"STAGE": {"value": "web"}}, "a": BY_VARIABLE}}, ["web"]),
+        (TWO_PROGRAMS, {"ci.yml": {"variables": [{"name": "STAGE", "value": "web"}], "a": BY_VARIABLE}}, ["web"]),
+        (TWO_PROGRAMS, {"a.sh": f"STAGE=${{STAGE}}x\n{BY_VARIABLE}"}, ["web", "jobs"]),
         (f"{DOCKERFILE.replace('slim', 'slim AS web')}FROM web AS jobs\nCMD rq worker\n", {}, ["web", "jobs"]),
         (TWO_PROGRAMS.replace("\nFROM", "\nFROM web AS all\nFROM"), {}, ["web", "all", "jobs"]),
         (f"{DOCKERFILE.replace('slim', 'slim AS app')}FROM app AS test\nCMD pytest\n", {}, ["app"]),
@@ -260,6 +267,8 @@ def test_manifests_count_in_any_style_and_others_are_named(tmp_path):
         (["chart/live.yaml"], "", ["chart/live.yaml", "chart"]),
         (["a.yaml", "b.yaml", "c.yaml"], TWO_COMMANDS, ["a.yaml, b.yaml", "a.yaml, c.yaml", "chart"]),
         (["chart/a.yaml", "chart/prod.yaml"], "-f chart/a.yaml -f chart/prod.yaml", ["chart/a.yaml, chart/prod.yaml"]),
+        (["a.yaml", "e/prod/b.yaml", "e/qa/b.yaml"], '-f a.yaml -f "e/$1/b.yaml"', ["a.yaml, e/prod/b.yaml"]),
+        (["e/live.yaml", "e/qa.yaml"], "-f $TOP/e/$TO.yaml", ["e/live.yaml", "chart"]),
     ],
 )
 def test_the_values_of_production(tmp_path, names, script, expected):
@@ -286,6 +295,35 @@ def test_values_beside_a_chart_count_without_a_default(tmp_path, name, script):
     files |= {"ops/chart/templates/a.yaml": "# {{ .Values.size }}", "deploy.sh": script}
     (result,) = outcomes(tmp_path, files | dict.fromkeys([name, "ops/all.yaml"], "size: 2"))
     assert result["manifests"]["variants"]["prod"]["values"] == [*(["ops/all.yaml"] if script else []), name]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+def test_an_application_of_argo_cd_gives_the_values_in_its_order(tmp_path):
+    source = {"repoURL": "a", "path": "chart", "helm": {"valueFiles": ["../ops/all.yaml", "$values/ops/prod.yaml"]}}
+    files = dict.fromkeys(["ops/all.yaml", "ops/prod.yaml"], "open: false")
+    files |= {"argo/a.yaml": text(thing("Application", "a", spec={"source": source}))}
+    (result,) = outcomes(tmp_path, CHART | files)
+    assert result["manifests"]["variants"]["prod"]["values"] == ["ops/all.yaml", "ops/prod.yaml"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+def test_the_advice_for_a_required_value_names_the_files_that_may_have_it(tmp_path):
+    files = {"ops/eu.yaml": "region: eu", "chart/templates/a.yaml": '# {{ required "a region" .Values.region }}'}
+    app = Application.of(tmp_path, CHART | files).init()
+    written = app.init(*shlex.split(app.said.splitlines()[-2])[3:]).score()["metadata"]["slipway"]["manifests"]
+    assert written["values"] == ["ops/eu.yaml"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+def test_init_omits_a_foreign_kind_behind_a_lookup_and_prints_the_waiver_for_others(tmp_path):
+    objects = text(thing("ServiceMonitor", "a", "monitoring.coreos.com/v1"), thing("ConfigMap", "b"))
+    files = {"chart/templates/a.yaml": '{{ if lookup "v1" "Namespace" "" "a" }}\n' + objects + "{{ end }}"}
+    app = Application.of(tmp_path, CHART | files).init()
+    assert app.score()["metadata"]["slipway"]["manifests"]["omit"] == ["ServiceMonitor/a"]
+    assert re.findall(r"empty_lookup: \[(.*)\]", app.said) == ["ConfigMap/b"]
 
 
 @pytest.mark.slow
@@ -443,12 +481,31 @@ def test_fixtures_are_not_named_but_an_environment_for_tests_is(tmp_path):
     assert [path in result["said"] for path in ("tests/a", "lib/testdata", "k8s/test")] == [False, False, True]
 
 
-@pytest.mark.parametrize("image", ["${IMAGE}", "$IMAGE", "${IMAGE}:${TAG}", "${REGISTRY}/shop:$TAG"])
+@pytest.mark.parametrize(
+    "image",
+    ["${IMAGE}", "$IMAGE", "${IMAGE}:${TAG}", "${REGISTRY}/shop:$TAG", "<IMAGE>", "__IMAGE__", "%REGISTRY%/shop:%TAG%"],
+)
 def test_a_placeholder_for_the_built_image_needs_no_edit(tmp_path, image):
     files = {"k8s/all.yaml": text(deployment(container={"image": image}), service()), "Dockerfile": DOCKERFILE}
     app = Application.of(tmp_path, files).init()
     assert app.score()["metadata"]["slipway"]["manifests"]["image"] == image.partition(":")[0]
     assert "one image in all files" not in app.said
+
+
+def test_a_variable_names_one_image_in_each_spelling_and_ties_it_to_its_build(tmp_path):
+    objects = [deployment(container={"image": "${TO}"}), service(), deployment("jobs", {"image": "$TO"})]
+    files = dict.fromkeys(["Dockerfile", "Dockerfile.alpine"], DOCKERFILE) | {"k8s/all.yaml": text(*objects)}
+    script = "TO=acme/a:$1\ndocker build --push -f Dockerfile.alpine -t $TO ."
+    (result,) = outcomes(tmp_path, files | {"deploy.sh": script})
+    assert (result["build"], result["manifests"]["main"]) == ({"containerfile": "Dockerfile.alpine"}, "shop")
+    assert "omit" not in result["manifests"]
+
+
+@pytest.mark.parametrize(("value", "is_refused"), [("__LEVEL__", True), ("$HOME <B>", False)])
+def test_only_a_placeholder_in_the_form_of_the_image_is_refused(tmp_path, value, is_refused):
+    main = deployment(container={"image": "__IMAGE__", "args": [value]})
+    app = Application.of(tmp_path, {"k8s/all.yaml": text(main), "Dockerfile": DOCKERFILE}).init()
+    assert (app.status, "write the value of" in app.said) == (0, is_refused)
 
 
 def test_a_placeholder_in_several_files_may_stand_for_several_images(tmp_path):
@@ -474,7 +531,7 @@ def test_a_further_placeholder_is_refused(tmp_path, more, others):
         app.score()
 
 
-@pytest.mark.parametrize(("image", "more"), [("${IMAGE}:${TAG}", {}), ("<IMAGE>", {"Dockerfile": DOCKERFILE})])
+@pytest.mark.parametrize(("image", "more"), [("${IMAGE}:${TAG}", {}), ("<image>", {"Dockerfile": DOCKERFILE})])
 def test_an_image_that_nothing_fills_is_named_with_its_file(tmp_path, image, more):
     app = Application.of(tmp_path, {"k8s/all.yaml": text(deployment(container={"image": image})), **more}).init()
     assert (app.status, f"k8s/all.yaml: Deployment/shop has the image `{image}`" in app.said) == (2, True)
