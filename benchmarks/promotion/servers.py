@@ -55,7 +55,7 @@ def program(name: str) -> str:
 @contextmanager
 def running(folder: Path, proxy: Path) -> Iterator[Servers]:
     with ExitStack() as stack:
-        backends = {name: stack.enter_context(_registry(folder / name)) for name in ("dev", "prod")}
+        backends = {name: stack.enter_context(registry(folder / name)) for name in ("dev", "prod")}
         argv = ending_with_us([str(proxy), "serve", *(f"{name}={address}" for name, address in backends.items())])
         with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
             try:
@@ -69,7 +69,8 @@ def running(folder: Path, proxy: Path) -> Iterator[Servers]:
 
 
 @contextmanager
-def _registry(folder: Path) -> Iterator[str]:
+def registry(folder: Path) -> Iterator[str]:
+    """Run a registry without the proxy, and yield its URL."""
     folder.mkdir()
     with socket.socket() as found:
         found.bind(("127.0.0.1", 0))
