@@ -7,6 +7,7 @@ from __future__ import annotations
 import copy
 import re
 from collections.abc import Callable, Mapping
+from functools import cache
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema, mapping, whole
@@ -55,10 +56,15 @@ def _converted(option: Option, keys: str, describe: Callable[[Any], str] | None)
         required = tuple(name for name, each in inner.items() if each.get("required"))
         schema = mapping({name: _converted(each, f"{keys}.{name}", describe) for name, each in inner.items()}, required)
         schema |= {"type": ["object", "string"]} if one == "raw" else {}
-    schema |= copy.deepcopy(next((more for pattern, more in _MORE.items() if re.fullmatch(pattern, keys)), {}))
+    schema |= copy.deepcopy(_additions(keys))
     if kind == "list":
         schema = {"type": "array", "items": schema}
     return {"description": describe(option["description"]), **schema} if describe and "description" in option else schema
+
+
+@cache
+def _additions(keys: str) -> Schema:
+    return next((more for pattern, more in _MORE.items() if re.fullmatch(pattern, keys)), {})
 
 
 def for_editors(catalogue: Catalogue, describe: Callable[[Any], str]) -> Schema:

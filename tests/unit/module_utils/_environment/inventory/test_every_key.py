@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import copy
+import json
 import random
 import re
 from collections.abc import Callable, Iterator
@@ -50,12 +51,17 @@ def sample(wanted: dict[str, Any], key: str) -> Any:
 
 def inventory(name: str) -> dict[str, Any]:
     """Return a variable after the providers that give it an effect."""
+    return json.loads(_inventory_as_json(name))
+
+
+@cache
+def _inventory_as_json(name: str) -> str:
     chosen = {key: values[0] for choices in providers.needs(name) for key, values in list(choices.items())[:1]}
     chosen |= {f"{CATALOGUE.roles[name]}_state": "absent"} if name in OF_REMOVAL else {}
     if name == "promotion_policy":  # somebody must hear of that environment's outages
         chosen |= inventory("observability_receivers")
         chosen["observability_receivers"][0]["heartbeat"] = False
-    return {**chosen, name: sample(schema.variable(CATALOGUE, name), name)}
+    return json.dumps({**chosen, name: sample(schema.variable(CATALOGUE, name), name)})
 
 
 def paths(value: Any, path: KeyPath) -> Iterator[KeyPath]:
