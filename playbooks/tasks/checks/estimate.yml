@@ -6,7 +6,7 @@
     environment: "{{ slipway_environment }}"
     region: "{{ aws_region }}"
     services: "{{ __slipway_score.services }}"
-    pods: "{{ __estimated_pods | combine(slipway.server_pods) }}"
+    pods: "{{ __own_pods | combine(slipway.server_pods) }}"
     cluster: "{{ __estimated_cluster if cluster_provider == 'eks' else omit }}"
     database: "{{ __estimated_database if postgres_provider == 'rds' else omit }}"
     load_balancer: "{{ (ingress_aws | default({})).scheme | default('internet-facing') if ingress_provider == 'aws' else 'none' }}"
@@ -15,13 +15,13 @@
     metrics: "{{ slipway.observability_profile != 'off' and slipway.observability_provider == 'aws' }}"
     awake_hours: "{{ slipway.sleep.awake_hours or omit }}"
     backups:
-      bucket_region: "{{ '' if __estimated_store.endpoint is defined else __estimated_store.region | default('') }}"
+      bucket_region: "{{ '' if __backup_place.endpoint is defined else __backup_place.region | default('') }}"
       standby_region: "{{ slipway.standby_region }}"
     show: "{{ __shows_estimate | default(true) }}"
   register: __estimate
   vars:
-    __estimated_store: "{{ slipway.backups.settings.store | default({}, true) }}"
-    __estimated_pods:
+    __backup_place: "{{ slipway.backups.settings.store | default({}, true) }}"
+    __own_pods:
       gateway: "{{ ingress_replicas | default(2) if ingress_provider == 'local' else 0 }}"
       observability: "{{ slipway.observed | int }}"
       postgres: "{{ (postgres_provider == 'local') | int }}"

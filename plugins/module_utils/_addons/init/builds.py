@@ -140,9 +140,14 @@ def _dockerfile_of_service(subject: _Subject, own: str, context: str, taken: Seq
         return given
     if not own or not is_inside(own) or not folder.is_file(own):
         return own
-    others = [file for file in _candidates(folder) if is_inside(file) and file not in taken]
-    beside = [file for file in others if posixpath.dirname(file) == posixpath.dirname(own)]
-    others = [file for file in others if file in beside or _context(folder, file, context) == context]
+    untaken = [file for file in _candidates(folder) if is_inside(file) and file not in taken]
+    return _chosen_dockerfile(subject, own, context, untaken)
+
+
+def _chosen_dockerfile(subject: _Subject, own: str, context: str, untaken: Sequence[str]) -> str:
+    folder = subject.project.folder
+    beside = [file for file in untaken if posixpath.dirname(file) == posixpath.dirname(own)]
+    others = [file for file in untaken if file in beside or _context(folder, file, context) == context]
     files = [file for file in meant_for(subject.project, subject.image, own) if file in (own, *others)] or [own]
     is_pushed = any(file in files and automation.pushes(passage) for file, passage in automation.builds(folder))
     # The only Dockerfile may lie in a folder such as dev.

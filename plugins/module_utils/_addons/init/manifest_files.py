@@ -229,16 +229,11 @@ def _values_files(folder: Folder, chart: str) -> dict[str, bool]:
 
     A file outside the chart needs both the name and mostly such keys, since it may be another chart's.
     """
-    charts = _folders_with(folder.of_operations, _CHART)
-    foreign = [joined(chart, "templates"), *(other for other in charts if not _is_below(f"{chart}/", [other]))]
     defaults = below(next(iter(folder.documents(joined(chart, "values.yaml"))), None)).keys()
     known, pipelines = defaults | _keys_in_templates(folder, chart), automation.files(folder)
     is_likely = {}
-    for file in folder.of_operations:
+    for file in _other_settings(folder, chart):
         path = posixpath.relpath(file, chart)
-        is_own = path in (_CHART, "values.yaml") or _is_below(file, foreign)
-        if not file.endswith(_YAML) or is_own or has_objects(folder, file):
-            continue
         has_the_name = "values" in path.lower() or bool(environment(path))
         keys = below(next(iter(folder.documents(file)), None)).keys()
         has_the_keys = len(keys & known) * 2 > len(keys) or (not defaults and "values" in path.lower())
@@ -248,6 +243,16 @@ def _values_files(folder: Folder, chart: str) -> dict[str, bool]:
         elif "values" in path.lower() or ((has_the_name or keys & known) and file not in pipelines):
             is_likely[file] = False
     return is_likely
+
+
+def _other_settings(folder: Folder, chart: str) -> Iterator[str]:
+    """Yield the YAML files without objects that are no part of this chart, or of another one."""
+    charts = _folders_with(folder.of_operations, _CHART)
+    foreign = [joined(chart, "templates"), *(other for other in charts if not _is_below(f"{chart}/", [other]))]
+    for file in folder.of_operations:
+        is_taken = posixpath.relpath(file, chart) in (_CHART, "values.yaml") or _is_below(file, foreign)
+        if file.endswith(_YAML) and not is_taken and not has_objects(folder, file):
+            yield file
 
 
 def _keys_in_templates(folder: Folder, chart: str) -> set[str]:

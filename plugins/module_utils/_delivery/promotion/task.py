@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import replace
 from functools import cache, partial
@@ -156,8 +156,8 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
     _check_withdrawal(params, entries, check_mode, progress)
     changed, removed = False, []
     to_keep = plan.read(Path(params["keep"])) if kept and params["keep"] else None
-    is_known = to_keep is not None and any(entry.saved.plan.hash == to_keep.plan.hash for entry in entries)
-    if kept and (params["keep"] or params["done"] or params["withdraw"] or params["rejected"]):
+    is_known = _has_plan(entries, to_keep)
+    if kept and any(params[name] for name in ("keep", "done", "withdraw", "rejected")):
         changed = to_keep is not None and kept.keep(to_keep)
         removed = kept.remove(options.ended(params))
         entries = kept.read()
@@ -168,6 +168,10 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
     files = _plan_files(params, entries, bool(kept))
     promotions = waiting.listed([one.saved for one in entries if not one.stopped])
     return waiting.Result(promotions, files, removed, changed or bool(removed), unknown, is_known)
+
+
+def _has_plan(entries: Sequence[waiting.Entry], saved: plan.Saved | None) -> bool:
+    return saved is not None and any(entry.saved.plan.hash == saved.plan.hash for entry in entries)
 
 
 def _check_withdrawal(
