@@ -44,7 +44,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
     setting,
     shapes,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD, EMPTY_LOOKUP
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD, EMPTY_LOOKUP, MISSING_FILE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Source, Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
@@ -309,7 +309,7 @@ def _tell_findings(draft: Draft, found: Rendered) -> None:
         if finding.refuses or (finding.file and not is_asked):
             why = f"{finding.message}, so the first check refuses it" if finding.refuses else finding.message
             way = finding.hint
-            if finding.danger == EMPTY_LOOKUP.name:
+            if finding.danger in (EMPTY_LOOKUP.name, MISSING_FILE.name):
                 waiver = f"{finding.danger}: [{', '.join(finding.waivable)}]"
                 way += f". Until then, a release stops; to accept this, write `{waiver}` in metadata.slipway.waivers"
             draft.ask(rendered.place(finding, found.sources[""].tool), finding.subject or "the file", why, way)

@@ -24,5 +24,10 @@ EMPTY_LOOKUP = Danger(
     "objects and templates, per service",
     "An object may depend on `lookup`, which finds nothing. So each release has it as at the first installation.",
 )
+MISSING_FILE = Danger(
+    "missing_file",
+    "paths, per service",
+    "A container mounts this path from an omitted Secret, and `files` lacks it. The program may then run unprotected.",
+)
 LACKING_SECRET = "lacking_secret"
 """A container would go without a secret. No waiver lifts this, since score.yaml can say what it needs."""

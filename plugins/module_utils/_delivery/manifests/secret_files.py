@@ -8,11 +8,12 @@ The mounts of omitted Secrets give way to a mount of ``pods.RESERVED`` for each 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import pods, secret_keys, secret_requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import MISSING_FILE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting
 
@@ -45,6 +46,7 @@ class Mounted(NamedTuple):
     target: str
     secret: str
     key: str
+    is_optional: bool
 
 
 def reserve(
@@ -82,7 +84,8 @@ def mounted(workloads: Sequence[Found], secrets: Mapping[str, Sequence[str]], se
             for source in pods.sources(volumes.get(str(mount.get("name")), {})):
                 if _is_omitted(source, setting) and (name := _name_of(source)) != pods.OF_SCORE:
                     keys = _keys_by_target(mount, below(source, "secret"), secrets.get(name))
-                    yield from (Mounted(workload, target, name, key) for target, key in keys.items())
+                    is_optional = below(source, "secret").get("optional") is True
+                    yield from (Mounted(workload, target, name, key, is_optional) for target, key in keys.items())
 
 
 def _keys_by_target(mount: Mapping[str, Any], secret: Mapping[str, Any], known: Sequence[str] | None) -> dict[str, str]:
@@ -120,11 +123,14 @@ def _undelivered(
     setting: Setting,
     files: Collection[str],
 ) -> Iterator[Finding]:
-    """The program may do without, as when a resource has replaced the server that the file was for."""
+    """A waiver lifts these, since a resource may have replaced the server that a file was for."""
     for each in mounted(workloads, secrets, setting):
-        if each.key and each.target not in files:
-            message = f"does not get {each.target}, which it had from the Secret {each.secret}"
-            yield each.workload.warning(message, f"if it needs that file, {how_to_set(each.target)}")
+        if each.is_optional or any(PurePosixPath(path).is_relative_to(each.target) for path in files):
+            continue
+        message = f"does not get {each.target}, which it had from the Secret {each.secret}"
+        path = each.target if each.key else f"{each.target}/FILE"
+        warning = each.workload.warning(message, f"if it needs that, {how_to_set(path)}")
+        yield replace(warning, danger=MISSING_FILE.name, waivable=(each.target,))
 
 
 def how_to_set(target: str) -> str:

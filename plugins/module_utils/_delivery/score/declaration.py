@@ -9,7 +9,13 @@ from __future__ import annotations
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import Feature
 from ansible_collections.slipway.platform.plugins.module_utils._base.waivers import Danger
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import DROPPED_GUARD, EMPTY_LOOKUP, MISSING_PAUSE, UNCHECKED_VALUES
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.dangers import (
+    DROPPED_GUARD,
+    EMPTY_LOOKUP,
+    MISSING_FILE,
+    MISSING_PAUSE,
+    UNCHECKED_VALUES,
+)
 
 DOUBTFUL_LINE = Danger(
     "doubtful_line",
@@ -21,7 +27,7 @@ UNJUDGED_CALLS = Danger(
     "`rollout` or `objectives`, per service",
     "The gateway counts failed gRPC calls as good ones, so they stop no rollout and raise no alert.",
 )
-IN_SCORE = (DROPPED_GUARD, DOUBTFUL_LINE, EMPTY_LOOKUP, MISSING_PAUSE, UNCHECKED_VALUES, UNJUDGED_CALLS)
+IN_SCORE = (DROPPED_GUARD, DOUBTFUL_LINE, EMPTY_LOOKUP, MISSING_FILE, MISSING_PAUSE, UNCHECKED_VALUES, UNJUDGED_CALLS)
 """score.yaml can waive these, for all environments."""
 
 IDLE_SETTING = Danger(

@@ -62,6 +62,7 @@ metadata:
       dropped_guard: [hosts]
       doubtful_line: [metadata.owner]
       empty_lookup: [Job/seed]
+      missing_file: [/keys/old]
       missing_pause: [web]
       unchecked_values: [chart]
       unjudged_calls: [rollout]

@@ -8,6 +8,7 @@ import json
 import random
 import re
 from collections.abc import Iterator
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -287,7 +288,19 @@ def test_a_file_below_a_mounted_config_map_joins_its_volume(tmp_path: Path, sour
     assert "shop-one" not in str(other)
 
 
-def test_a_mounted_key_without_a_file_is_named(tmp_path: Path) -> None:
-    objects = [mounting("shop", secret("app", a="a", b="b"), f"{IMAGE}:1")]
-    warnings = check(with_files(tmp_path, objects, {"/keys/a": "one"})).warnings
-    assert re.findall(r"does not get (\S+), which it had from the Secret app", str(warnings)) == ["/keys/b"]
+@pytest.mark.parametrize(
+    ("source", "files", "lost"),
+    [
+        (secret("app", a="a", b="b"), ["/keys/a"], ["/keys/b"]),
+        (secret("app", a="a"), ["/keys/a"], []),
+        ({"secret": {"secretName": "app"}}, [], ["/keys"]),
+        ({"secret": {"secretName": "app"}}, ["/keys/a"], []),
+        ({"secret": {"secretName": "app", "optional": True}}, [], []),
+    ],
+)
+def test_a_lost_file_of_a_secret_stops_a_release(tmp_path, source, files, lost):
+    objects = [mounting("shop", source, f"{IMAGE}:1")]
+    warnings = check(with_files(tmp_path, objects, dict.fromkeys(files or ["/other"], "one"))).warnings
+    stops = pytest.raises(InvalidInput, match=rf"missing_file: \[\W?{lost[0]}\W?\]") if lost else nullcontext()
+    with stops:
+        dangers.settle(warnings, restoring=False)
