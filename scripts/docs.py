@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write docs/reference, the schema of inventories and the table of packages from the documentation in the code.
+"""Write docs/reference, the schema of inventories, the table of packages and CHANGELOG.md from their sources.
 
 python scripts/docs.py            update changed pages, and remove pages whose role or module no longer exists
 python scripts/docs.py --check    only list these pages; the exit status is 1 if there are any
@@ -227,6 +227,26 @@ def docsite_page() -> str:
     return "\n".join(lines) + "\n"
 
 
+def changelog_page() -> str:
+    """Return CHANGELOG.md. antsibull-changelog's own Markdown is full of HTML and escapes, and hard to read as text."""
+    sections = dict(load_yaml(CHECKOUT / "changelogs/config.yaml")["sections"])
+    lines = ["<!-- Written by `make docs`; change changelogs/changelog.yaml. -->", "# Changelog"]
+    for version, release in load_yaml(CHECKOUT / "changelogs/changelog.yaml")["releases"].items():
+        changes = release["changes"]
+        if unknown := sorted(changes.keys() - {"release_summary", *sections}):
+            sys.exit(f"changelogs/changelog.yaml: {version} has the sections {unknown}: use {list(sections)}")
+        lines += ["", f"## {version} ({release['release_date']})", "", rst_as_markdown(changes["release_summary"])]
+        for name, title in sections.items():
+            entries = [f"- {rst_as_markdown(entry)}" for entry in changes.get(name, ())]
+            lines += ["", f"### {title}", "", *entries] if entries else []
+    return "\n".join(lines) + "\n"
+
+
+def rst_as_markdown(text: str) -> str:
+    """Convert the links and inline code of reStructuredText."""
+    return re.sub(r"`([^`<]+) <([^>]+)>`__", r"[\1](\2)", text).replace("``", "`")
+
+
 def role_page(name: str, specs: dict[str, Any]) -> str:
     lines = [f"# Role {name}", "", f"Purpose and an example: [roles/{name}/README.md](../../../roles/{name}/README.md)."]
     for entry, spec in specs.items():
@@ -323,6 +343,7 @@ def markdown(text: str) -> str:
 def main(check: bool) -> int:
     wanted = {TARGET / path: text for path, text in pages().items()} | {TARGET.parent / "inventory.schema.json": inventory_schema()}
     wanted |= {ARCHITECTURE: architecture_page(), DOCSITE: docsite_page()}
+    wanted |= {CHECKOUT / "CHANGELOG.md": changelog_page()}
     stale = [path for path in TARGET.rglob("*.md") if path not in wanted and path.read_text().startswith(GENERATED)]
     different = [path for path, text in wanted.items() if not path.exists() or path.read_text() != text]
     for path in sorted(stale + different):

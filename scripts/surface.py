@@ -6,7 +6,7 @@ python scripts/surface.py            write the current interface to scripts/surf
 python scripts/surface.py --check    list everything in that file that the checkout lacks or restricts; the exit status is 1 if there is anything
 
 A new module or role needs its entry at once, other new names when they are released. Private steps have none.
-To break something on purpose, such as an unsafe default, give its upgrade step in CHANGELOG.md, and write the file again.
+To break something on purpose, such as an unsafe default, name it in the changelog, and write the file again.
 """
 
 from __future__ import annotations
@@ -28,8 +28,8 @@ from support.tree import documentation, load_yaml, module_names, parse_yaml, plu
 # Maps names such as ``modules/vpc/options/name`` to the properties of an option. Entries without properties only have to exist.
 Surface = dict[str, dict[str, Any]]
 _ADVICE = (
-    "Users' programs depend on this. If they gain from the break, give the upgrade step under "
-    '"Breaking changes" in CHANGELOG.md, and run python scripts/surface.py.'
+    'Users\' programs depend on this. If they gain from the break, name it under "Breaking changes" in '
+    "changelogs/changelog.yaml, add its upgrade step to the porting guide, and run python scripts/surface.py."
 )
 _TAKEN = ("type", "elements", "choices", "default", "required")
 
