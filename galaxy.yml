@@ -5,13 +5,17 @@ version: 0.2.0
 readme: README.md
 authors:
   - Slipway maintainers
-description: From source to production on Kubernetes, with evidence
+description: >-
+  Build, deploy and promote containerised services on Kubernetes and Amazon EKS, with databases, HTTPS and monitoring.
+  Includes modules that copy images between registries and check certificate expiry.
 license_file: COPYING
-tags: [kubernetes, registry, deployment, certificates, infrastructure]
+tags: [aws, certificates, cloud, containers, deployment, eks, infrastructure, kubernetes, monitoring, registry]
 dependencies: # as in requirements.yml
   amazon.aws: ">=10.1.0"
   kubernetes.core: ">=6.2.0"
+# The project's address. Change it with scripts/address.py, which also rewrites its copies in other files.
 repository: https://example.org/slipway/platform
+homepage: https://example.org/slipway/platform
 documentation: https://example.org/slipway/platform/docs
 issues: https://example.org/slipway/platform/issues
 build_ignore:

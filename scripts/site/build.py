@@ -37,7 +37,7 @@ from support.tree import project_files, relative  # noqa: E402
 def pages() -> dict[str, str]:
     """Return the text of each page by its path below the checkout. Linked folders without a page get one."""
     files = [path for path in project_files() if path.suffix == ".md" and not relative(path).startswith(EXCLUDED)]
-    found = {relative(path): path.read_text() for path in files}
+    found = {relative(path): index.with_relative_links(path.read_text(), relative(path)) for path in files}
     others = {target(page, link) for page, text in found.items() for link in LINK.findall(text) if not link.endswith(".md")}
     found |= {path: listing(path) for path in others - set(found) if path.endswith("/README.md")}
     for section, guides in index.sections().items():

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The workflow of this repository, as GitHub reads it."""
+"""The workflows of this repository, as GitHub reads them."""
 
 from __future__ import annotations
 
@@ -11,11 +11,14 @@ from support.pipeline import actionlint
 from support.tree import CHECKOUT, load_yaml
 
 WORKFLOW = CHECKOUT / ".github/workflows/test.yml"
+RELEASE = WORKFLOW.with_name("release.yml")
 STEPS = [step for job in load_yaml(WORKFLOW)["jobs"].values() for step in job["steps"]]
+RELEASE_STEPS = [step for job in load_yaml(RELEASE)["jobs"].values() for step in job.get("steps", ())]
 
 
 def test_github_reads_the_workflow() -> None:
-    done = subprocess.run([actionlint(), WORKFLOW], cwd=CHECKOUT, capture_output=True, text=True, check=False)
+    command = [actionlint(), WORKFLOW, RELEASE]
+    done = subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout) == (0, "")
 
 
@@ -29,4 +32,4 @@ def test_it_runs_the_three_checks_by_targets_that_exist() -> None:
 def test_its_actions_have_the_pins_of_a_new_project() -> None:
     pipeline = (CHECKOUT / "examples/project/.github/workflows/deliver.yml").read_text()
     pinned = set(re.findall(r"uses: (\S+@[0-9a-f]{40})", pipeline))
-    assert {step["uses"] for step in STEPS if "uses" in step} <= pinned
+    assert {step["uses"] for step in STEPS + RELEASE_STEPS if "uses" in step} <= pinned

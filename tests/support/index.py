@@ -14,8 +14,19 @@ _ENTRY = re.compile(r"^- \[([^]]+)\]\(([^)#]+)\)", re.MULTILINE)
 
 def sections() -> dict[str, dict[str, str]]:
     """Return the link of each listed page by its section and name. Links are relative to docs/."""
-    found = {title: dict(_ENTRY.findall(text)) for title, text in headed("docs/README.md").items()}
+    page = "docs/README.md"
+    found = {title: dict(_ENTRY.findall(with_relative_links(text, page))) for title, text in headed(page).items()}
     return {title: links for title, links in found.items() if links}
+
+
+def browsable() -> str:
+    """Return the address under which the git host shows the project's files."""
+    return published().removesuffix("/docs")
+
+
+def with_relative_links(text: str, page: str) -> str:
+    """Turn links to the git host into relative ones. Pages link there to files that the archive leaves out."""
+    return text.replace(f"]({browsable()}/", "](" + "../" * page.count("/"))
 
 
 def published() -> str:

@@ -6,9 +6,11 @@ from __future__ import annotations
 
 import ast
 import importlib
+import importlib.util
 import pickle
 import re
 import subprocess
+import sys
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -36,6 +38,16 @@ def project_files() -> tuple[Path, ...]:
     else:
         paths = [path for path in CHECKOUT.rglob("*") if not any(part.startswith(".") for part in path.relative_to(CHECKOUT).parts)]
     return tuple(sorted(path for path in paths if path.is_file() and not path.is_symlink()))
+
+
+def script(name: str) -> Any:
+    spec = importlib.util.spec_from_file_location(f"slipway_{name}", CHECKOUT / f"scripts/{name}.py")
+    assert spec is not None
+    assert spec.loader is not None
+    module = importlib.util.module_from_spec(spec)
+    sys.modules[spec.name] = module  # dataclasses look themselves up there
+    spec.loader.exec_module(module)
+    return module
 
 
 def python_files(*folders: str) -> list[Path]:

@@ -155,7 +155,8 @@ def anchors(page: Path) -> set[str]:
 
 def test_each_link_in_a_message_or_a_comment_leads_to_its_page_and_heading() -> None:
     # A path that follows a letter or a slash belongs to another project, unless it is the published manual's.
-    named = re.compile(r"(?:(?<![\w/])docs|platform/docs|\.\./docs|\{DOCUMENTATION\})/([\w{}/-]+\.md)(?:#([\w-]+))?")
+    manual = rf"(?<![\w/])docs|platform/docs|{re.escape(index.published())}|\.\./docs|\{{DOCUMENTATION\}}"
+    named = re.compile(rf"(?:{manual})/([\w{{}}/-]+\.md)(?:#([\w-]+))?")
     folders = ("plugins/", "roles/", "playbooks/", "inventories/", "examples/", "scripts/", "simulator/")
     files = [path for path in project_files() if relative(path).startswith(folders)]
     texts = {relative(path): path.read_text(errors="replace") for path in files}

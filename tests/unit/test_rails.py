@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import json
 import os
 import re
@@ -14,12 +13,11 @@ import sysconfig
 import tarfile
 from fnmatch import fnmatch
 from pathlib import Path
-from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.machine import PROGRAMS
 from packaging.specifiers import SpecifierSet
-from support.tree import CHECKOUT, load_yaml, project_files, relative
+from support.tree import CHECKOUT, load_yaml, project_files, relative, script
 
 BOOTSTRAP = CHECKOUT / "scripts/bootstrap"
 
@@ -120,6 +118,7 @@ def test_the_built_collection_has_only_what_an_installed_one_needs(tmp_path: Pat
     with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as built:
         names = {name for name in built.getnames() if "_cache/" in f"{name}/" or "/" not in name}
     documents = {"CHANGELOG.md", "CONTRIBUTING.md", "COPYING", "LICENSES", "README.md", "SECURITY.md", "docs", "examples", "inventories"}
+    documents |= {"changelogs"}
     code = {"certificates.yml", "meta", "playbooks", "plugins", "promote.yml", "roles", "site.yml", "teardown.yml"}
     packages = {"requirements.lock", "requirements.txt", "requirements.yml"}
     of_new_projects = {".devcontainer", ".gitattributes", ".gitignore", "ansible.cfg", "slipway"}  # new.yml writes them
@@ -136,16 +135,6 @@ def test_help_lists_every_target() -> None:
     targets = set(re.findall(r"^\.PHONY: (.+)$", text, re.MULTILINE)) - {"machine testable python runtime"}
     shown = subprocess.run(["make", "--no-print-directory", "help"], cwd=CHECKOUT, capture_output=True, text=True, check=True, timeout=20).stdout
     assert set(re.findall(r"^  make (\S+)", shown, re.MULTILINE)) == targets
-
-
-def script(name: str) -> Any:
-    spec = importlib.util.spec_from_file_location(f"slipway_{name}", CHECKOUT / f"scripts/{name}.py")
-    assert spec is not None
-    assert spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    sys.modules[spec.name] = module  # dataclasses look themselves up there
-    spec.loader.exec_module(module)
-    return module
 
 
 @pytest.mark.parametrize(
@@ -186,8 +175,8 @@ def bootstrap(
             (folder / name).symlink_to(next(Path(path) / name for path in os.defpath.split(":") if (Path(path) / name).exists()))
     release = 'ID={}\nVERSION_ID="{}"'.format(*system.split())
     cat = f'[ "$1" = /etc/os-release ] || exec /bin/cat "$@"; echo \'{release}\''
-    for name, script in ({"id": f"echo {uid}", "cat": cat} | (programs or {})).items():
-        (folder / name).write_text(f"#!/bin/sh\n{script}\n")
+    for name, code in ({"id": f"echo {uid}", "cat": cat} | (programs or {})).items():
+        (folder / name).write_text(f"#!/bin/sh\n{code}\n")
         (folder / name).chmod(0o755)
     copy = tmp_path / "checkout"
     if not copy.exists():
