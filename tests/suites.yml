@@ -296,7 +296,7 @@ suites:
     command: pytest -q --numprocesses=0 --exitfirst tests/walkthrough
     cleanup: pytest -q --numprocesses=0 tests/walkthrough -k Remove
     runs: [examples/tally, slipway] # the page's commands
-    reads: [docs/start/first-service.md]
+    reads: [docs/services/configuration.md]
     cost: 381 # measured
   tutorial:
     command: pytest -q --numprocesses=0 --exitfirst tests/tutorial

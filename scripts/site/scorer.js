@@ -15,7 +15,7 @@ var Scorer = {
   // Guides come first, then tutorials, then reference and design. A section comes before its whole page.
   score: ([page, _title, anchor, _description, score]) => {
     const guide = /^(start|services|deliver|environments|operate)\//.test(page);
-    const tutorial = /^start\/(first-service|production)$/.test(page);
+    const tutorial = page === "start/production";
     return (score + (anchor ? 1 : 0)) * (tutorial ? 0.7 : guide ? 1 : 0.5);
   },
 };

@@ -96,7 +96,7 @@ def test_application():
 
 
 @pytest.mark.usefixtures("base_image")
-@pytest.mark.parametrize("title", ["Deploy it", "Add a stage and a production", "Ship a version"])
+@pytest.mark.parametrize("title", ["Deploy it", "Add staging and production", "Ship a version"])
 def test_on_the_cluster(title):
     follow(transcript(SECTIONS[title]))
 

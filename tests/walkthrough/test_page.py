@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Type the commands of docs/start/first-service.md, section by section, and expect the output that the page shows.
+"""Type the example of docs/services/configuration.md, section by section, and expect the output that the page shows.
 
 The shell's folder and variables are kept in a file. So after a failure, `-k` continues with a later section.
 """
@@ -26,7 +26,8 @@ pytestmark = pytest.mark.in_order
 # Outside the checkout, since a build leaves out what git ignores.
 PLACE = Path(tempfile.gettempdir(), "slipway-walkthrough")
 SHELL = PLACE / "shell"
-SECTIONS = sections("docs/start/first-service.md")
+EXAMPLE = sections("docs/services/configuration.md")["Example: a worker, a cron job and a secret"]
+SECTIONS = dict(re.findall(r"(?m)^### (.+)\n((?:(?!### ).*\n)*)", EXAMPLE))
 # People repeat these until the worker or the job has done its part.
 READS = re.compile(r'curl -s "\$url"$|\./slipway local (logs|status)\b')
 
