@@ -283,7 +283,7 @@ PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in (CHECKOUT / "playbooks")
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_who_names_no_environment_is_told_to(playbook: str) -> None:
-    assert "say which environment is meant, with -i and the name of its folder in inventories/" in typed(playbook)
+    assert "no environment selected: pass one from inventories/, such as -i local" in typed(playbook)
 
 
 def test_a_misspelt_environment_is_no_other() -> None:
