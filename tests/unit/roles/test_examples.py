@@ -89,10 +89,10 @@ def test_the_example_uses_no_undefined_variable(role: str) -> None:
 @roles
 def test_the_readme_says_whether_the_example_needs_root(role: str) -> None:
     introduction = (CHECKOUT / "roles" / role / "README.md").read_text().partition("```")[0]
-    said = re.findall(r"needs (no )?root", introduction)
+    said = re.findall(r"(?:needs|(does not need)) root", introduction)
     tasks = "".join(path.read_text() for path in (CHECKOUT / "roles" / role / "tasks").rglob("*.yml"))
     runs_containers = re.search(r"slipway\.platform\.(kind_cluster|registry_container):", tasks)
-    assert said, "say before the example that it needs root, or no root"
+    assert said, "say before the example that it needs root, or does not need root"
     assert not (runs_containers and any(said)), "the role starts containers, which need root"
 
 
