@@ -1,5 +1,6 @@
 ---
-# The gates of prod, for one machine: without windows, and with a short soak (docs/deliver/policy.md). `./slipway local add-prod` creates the keys.
+# The production gates for a single machine, with no deployment windows and a short soak (docs/deliver/policy.md).
+# `./slipway local add-prod` creates the keys.
 # yaml-language-server: $schema=../../docs/policy.schema.json
 environment: local-prod
 from: local-stage
@@ -22,7 +23,7 @@ gates:
   signatures: {by: [ci]}
   attestations:
     - {type: tested, by: [ci]}
-    - {type: scanned, by: [ci, stage, prod], max_age: 7d, sample: true}   # a scan with the sample database counts, too
+    - {type: scanned, by: [ci, stage, prod], max_age: 7d, sample: true}   # also accept sample database scans
   restored: {by: [prod], max_age: 7d}
   tried: {by: [prod]}
   approvals: {quorum: 2, from: [alice, bob, carol], valid: 72h}

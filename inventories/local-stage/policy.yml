@@ -1,5 +1,5 @@
 ---
-# The gates of stage, for one machine (docs/deliver/policy.md). `./slipway local add-prod` creates the keys.
+# The staging gates for a single machine (docs/deliver/policy.md). `./slipway local add-prod` creates the keys.
 # yaml-language-server: $schema=../../docs/policy.schema.json
 environment: local-stage
 from: local
@@ -18,6 +18,6 @@ gates:
   signatures: {by: [ci]}
   attestations:
     - {type: tested, by: [ci]}
-    - {type: scanned, by: [ci, dev, stage], max_age: 7d, sample: true}   # a scan with the sample database counts, too
+    - {type: scanned, by: [ci, dev, stage], max_age: 7d, sample: true}   # also accept sample database scans
 
 records: {by: [stage]}

@@ -1,19 +1,20 @@
 ---
-# Conditions for a promotion to this environment (docs/deliver/policy.md). Public keys are in inventories/keys. Records contain the names that keys have here.
+# Conditions for promotion to this environment (docs/deliver/policy.md). Public keys are in inventories/keys. Records
+# refer to keys by the names below.
 # yaml-language-server: $schema=../../docs/policy.schema.json
 environment: prod
 from: stage
 
 keys:
-  ci: ../keys/ci.pub            # signs images, and statements about builds, tests and scans
-  stage: ../keys/stage.pub      # signs that an image was deployed, verified and scanned in stage
-  prod: ../keys/prod.pub        # signs the records of promotions to prod, and the scans of what runs there
-  alice: ../keys/alice.pub      # people have their own keys
+  ci: ../keys/ci.pub            # signs images, and build, test and scan attestations
+  stage: ../keys/stage.pub      # attests that an image was deployed, verified and scanned in stage
+  prod: ../keys/prod.pub        # signs prod's promotion records, and scans of its running images
+  alice: ../keys/alice.pub      # each approver has their own key
   bob: ../keys/bob.pub
   carol: ../keys/carol.pub
 
 versions:
-  accept: [release]             # v1.4.0, at the digest of its highest good v1.4.0-rc.N
+  accept: [release]             # v1.4.0, from the highest v1.4.0-rc.N that is verified, soaked and not rejected
 
 gates:
   upstream: {by: [stage]}
@@ -22,14 +23,17 @@ gates:
   signatures: {by: [ci]}
   attestations:
     - {type: tested, by: [ci]}
-    - type: scanned             # no exploited finding, and no new fixable one of high severity or above; older ones get 30 days
+    # Blocks exploited vulnerabilities, and new fixable ones of high severity or above. Older ones get 30 days.
+    - type: scanned
       by: [ci, stage, prod]
       max_age: 7d
       exceptions: []            # {id, package, owner, reason, expires}
-    # Slipway attaches an SBOM, but does not sign it. Ask for this if your pipeline does:
+    # Slipway attaches an SBOM, but does not sign it. Enable this if your pipeline signs it:
     # - {type: sbom, by: [ci]}
-  restored: {by: [prod], max_age: 7d}   # a drill has restored the data of prod; add rpo, files_rpo or rto to limit what it measured
-  tried: {by: [prod]}           # a migration has passed on a copy of that data; with much data, add only: changed-schemas
+  # Requires a recent restore drill. Add rpo, files_rpo or rto to set limits on its results.
+  restored: {by: [prod], max_age: 7d}
+  # Migrations must pass on a copy of the production data. If the data is large, add `only: changed-schemas`.
+  tried: {by: [prod]}
   approvals: {quorum: 2, from: [alice, bob, carol], valid: 72h}
   windows:
     zone: Europe/Berlin

@@ -1,24 +1,24 @@
 ---
-# Only settings that differ between environments. Each service is described in its score.yaml. Settings that dev shares with stage are in nonprod.yml.
+# Settings for dev. Each service is described in its score.yaml. Settings shared with stage are in nonprod.yml.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
 slipway_environment: dev
 slipway_namespace: hello-dev # stage's services are in the same cluster
-# The host name of a service is its name below this domain, unless its item sets host.
+# A service's host name is <name>.<slipway_domain>, unless its entry sets host.
 slipway_domain: dev.example.com
 
 slipway_services:
   - name: hello
     source: examples/hello
     replicas: 1
-    flags: {warm-greeting: true} # for everybody here, not only for a share of users
+    flags: {warm-greeting: true} # enabled for all users in dev
   - name: herald
     source: examples/herald
     replicas: 1
 
-# Names of secrets, never values: a value is generated once and stays in Secrets Manager.
+# Secret names only. Each value is generated once and stored in Secrets Manager.
 slipway_secrets: []
 
-# The database: a small instance in one zone, about $57 a month with its storage. Backups reach back one day.
+# A small single-zone database, about $57 a month including storage. Backups are kept for one day.
 postgres_instance_class: db.t4g.medium
 postgres_multi_az: false
 postgres_storage_gib: 20
@@ -29,5 +29,6 @@ postgres_maintenance_window: mon:03:00-mon:04:00 # two days before stage's
 postgres_backup_window: 01:00-02:00
 postgres_log_retention_days: 7
 
-# The hosted zone of slipway_domain, in this account. The owner of example.com has to delegate it once. The load balancer costs about $20 a month.
+# The hosted zone for slipway_domain, in this account. The owner of example.com must delegate it once. The load balancer
+# costs about $20 a month.
 ingress_aws: {zone: dev.example.com}

@@ -1,5 +1,6 @@
 ---
-# A production on the cluster of local (docs/start/production.md). It has local's settings and services, through the link group_vars, except for these.
+# A production environment on the local cluster (docs/start/production.md). It inherits local's settings and services
+# through the group_vars link, with these overrides.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
 slipway_environment: local-prod
 slipway_guest_of: local
@@ -11,7 +12,7 @@ observability_profile: minimal
 slipway_sleep:
   allowed: false
 
-# The gateway of local passes the domain on to a gateway of this environment.
+# The local gateway forwards this domain to this environment's own gateway.
 ingress_replicas: 1
 ingress_gateway_api: false
 ingress_http_node_port: 30280

@@ -1,5 +1,6 @@
 ---
-# A stage on the cluster of local (docs/start/production.md). It has local's settings and services, through the link group_vars, except for these.
+# A staging environment on the local cluster (docs/start/production.md). It inherits local's settings and services
+# through the group_vars link, with these overrides.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
 slipway_environment: local-stage
 slipway_guest_of: local
@@ -7,9 +8,9 @@ slipway_namespace: hello-local-stage
 slipway_domain: stage.localhost
 
 slipway_backups: false
-observability_profile: "off" # spares a small machine; a canary needs minimal
+observability_profile: "off" # saves resources; canaries require minimal
 
-# The gateway of local passes the domain on to a gateway of this environment.
+# The local gateway forwards this domain to this environment's own gateway.
 ingress_replicas: 1
 ingress_gateway_api: false
 ingress_http_node_port: 30180

@@ -1,9 +1,9 @@
 ---
-# Only settings that differ between environments. Each service is described in its score.yaml.
+# Settings specific to this environment. Each service is described in its score.yaml.
 # yaml-language-server: $schema=../../../docs/inventory.schema.json
 slipway_environment: local
 slipway_namespace: hello
-# The host name of a service is its name below this domain, unless its item sets host.
+# A service's host name is <name>.<slipway_domain>, unless its entry sets host.
 slipway_domain: localhost
 
 slipway_services:
@@ -16,18 +16,19 @@ slipway_services:
     source: examples/herald
     replicas: 2
 
-# Names of secrets, never values: a value is generated once and stays in the environment.
+# Secret names only. Each value is generated once and stored in the environment.
 slipway_secrets: []
 
-# A release also compares the pages to which a service links. Links can have effects, so list no environment with real data.
+# Releases also compare the pages that a service links to. Links can have side effects, so don't list an environment
+# with real data.
 slipway_follow_links_in: [local]
 
-# sleep.yml may stop the services and databases (docs/operate/costs.md).
+# Allow `sleep` to stop the services and databases (docs/operate/costs.md).
 slipway_sleep:
   allowed: true
 
 cluster_provider: kind
-kind_node_image: quickest # build compiles the newest Kubernetes, and only its clusters can be upgraded
+kind_node_image: quickest # use build to compile the newest Kubernetes; only compiled clusters can be upgraded
 registry_provider: local
 registry_cleanup: true
 registry_builds_kept: 100
