@@ -53,7 +53,8 @@ jobs:
           importer/bin/pip install galaxy-importer==0.4.45
           # The job test runs ansible-lint, with the project's settings.
           printf '[galaxy-importer]\nRUN_ANSIBLE_LINT = False\n' >importer.cfg
-          GALAXY_IMPORTER_CONFIG=importer.cfg importer/bin/python -m galaxy_importer.main archive/*.tar.gz
+          export GALAXY_IMPORTER_CONFIG=importer.cfg
+          importer/bin/python -m galaxy_importer.main --fail-on-error archive/*.tar.gz
 
   test:
     needs: build

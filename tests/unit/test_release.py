@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 import os
+import posixpath
 import re
 import subprocess
+from fnmatch import fnmatch
 from functools import cache
+from pathlib import PurePosixPath
 
 import pytest
 import yaml
@@ -26,6 +29,23 @@ ON_GITLAB = address.parse("https://git.test/a/b/slipway/", "https://git.test/a/b
 def texts() -> dict[str, str]:
     files = [path for path in project_files() if not relative(path).startswith("tests/")]
     return {relative(path): path.read_text(errors="replace") for path in files}
+
+
+def is_shipped(path: str) -> bool:
+    """ansible-galaxy matches the patterns against each file and each folder above it."""
+    names = [path, *map(str, PurePosixPath(path).parents)]
+    return not any(fnmatch(name, pattern) for name in names for pattern in GALAXY["build_ignore"])
+
+
+def test_relative_links_of_the_archive_stay_in_the_archive() -> None:
+    link = re.compile(r"(?:\]\(|^\[[^]]+\]: |\b(?:src|srcset|href)=\")(?![a-z]+:)([^)#\s\"]+)", re.MULTILINE)
+    pages = [page for page in texts() if page.endswith(".md") and is_shipped(page)]
+    prose = {page: re.sub(r"```.*?```|`[^`\n]*`", "", texts()[page], flags=re.DOTALL) for page in pages}
+    links = [(page, posixpath.join(posixpath.dirname(page), to)) for page in pages for to in link.findall(prose[page])]
+    targets = [(page, posixpath.normpath(path)) for page, path in links]
+    assert len(targets) > 500
+    dead = [f"{page}: {path}" for page, path in targets if not (is_shipped(path) and (CHECKOUT / path).exists())]
+    assert dead == [], f"link to a file that build_ignore excludes as {CURRENT.files}/PATH"
 
 
 def test_links_to_the_repository_name_files_that_exist() -> None:
