@@ -56,8 +56,9 @@
         # render.yml changes nothing in the cluster.
         release_flagger: "{{ slipway.flagger | combine({} if __gitops is defined else {'kubeconfig': slipway.kubeconfig}) }}"
         release_tree_objects: >-
-          {{ secrets_result.objects | default(undef('deliver the secrets again first, with `site.yml --tags secrets`: an earlier release of Slipway did not keep
-          the manifests of that') if release_tree and secrets_result.provider | default('') == 'aws' else []) }}
+          {{ secrets_result.objects | default(undef('deliver the secrets again first, with `site.yml --tags secrets`:
+          the stored result of that role lacks their manifests')
+          if release_tree and secrets_result.provider | default('') == 'aws' else []) }}
       tags: release
   always:
     - name: Ensure that the cluster admits no image of a failed release

@@ -62,7 +62,7 @@ options:
     description:
       - Whether to change and delete only Slipway's own resources. Slipway's roles always set it.
       - A resource is Slipway's if it has a tag that begins with C(slipway:), and its C(slipway:environment) is no other
-        than that in O(tags). So are those that earlier releases, or AWS on their behalf, have created without tags.
+        than that in O(tags). So are untagged ones that Slipway recognises as created by it, or by AWS on its behalf.
       - The task fails before it changes another resource, and shows how to adopt it. A deletion leaves it alone.
       - If O(tags) has no such tag, the resources get C(slipway:managed).
     type: bool

@@ -16,7 +16,7 @@ description:
     after each start of a node, and after each change of the machine's firewall.
   - Keeps a rule in iptables that accepts the packets within the cluster's bridge.
   - With systemd, lets the nodes halt cleanly when the machine shuts down.
-  - Corrects every cluster, including those created by earlier releases. It gives kube-proxy the file /etc/protocols,
+  - Corrects new and existing clusters. It gives kube-proxy the file /etc/protocols,
     deletes the publicly known token with which kind joins nodes, limits the open files of pods, and gives pods 15
     seconds to stop when their node halts.
   - Some settings cannot change while the nodes exist (image, ports, zones, subnets, audit policy). If one of them differs, the module fails and names the

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real Flux pulls the tree. The tests follow each other, from a tree of an earlier release of Slipway to a promotion."""
+"""A real Flux pulls the tree. The tests follow each other, from two shared Kustomizations to a promotion."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def answer(world, name) -> str:
     return subprocess.run(curl, capture_output=True, text=True, check=False).stdout
 
 
-def test_a_tree_of_an_earlier_release_changes_over_and_back_without_deleting_a_workload(world, flux):
+def test_a_tree_with_shared_parts_changes_over_and_back_without_deleting_a_workload(world, flux):
     before, folder = identities(world), flux.clone / "neighbours"
     plain = {"slipway_tree": {"path": str(flux.clone), "controller": "flux"}}
     world.succeed(*WRITE, **plain)

@@ -67,7 +67,7 @@ class Team:
         return Statement(attestations.predicate_type("promoted"), (subject,), attestations.predicate("promoted", fields, "ci", self.now))
 
     def record_as_before(self, machine: str, version: str, service: str = "hello") -> None:
-        """Record as earlier releases did: without a place, only in the file, and with another signature at the image."""
+        """Record without a place, only in the file, and with another signature at the image."""
         known = [one.release for one in ledger.verify(self.file(machine), TRUST).records if one.service == service]
         said = self.statement(self.plan(version, service), known[-1] if known else {})
         ledger.append(self.file(machine), [dsse.envelope(PAYLOAD_TYPE, encode(said), CI)], TRUST, "prod")

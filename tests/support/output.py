@@ -77,7 +77,7 @@ def of(kind):
         return given | {"type": [given["type"], "null"]}
     if origin in (dict, Mapping):
         return {"type": "object"}
-    if origin is Literal:  # later releases may add values
+    if origin is Literal:  # the schema allows further values
         return of(type(inner[0]))
     return {} if kind is Any else {"type": next(name for simple, name in SIMPLE.items() if issubclass(kind, simple))}
 

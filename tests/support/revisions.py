@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change the history of releases as a developer can, or leave it as an earlier release of Slipway did."""
+"""Change the history of releases as a developer can, or leave it without seals."""
 
 import base64
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Data stored by earlier releases (tests/fixtures/stored), put where this release finds it."""
+"""Examples of the stored formats (tests/fixtures/stored), put where Slipway finds them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 ---
 # Decides slipway.services and slipway.kept (see state/deployed.yml). The play may set __needs_ledger, __shares_ledger
 # and __keeps_promoted; vars.yml sets __promotion.
-# Most runs need no ledger, but this machine may have the only copy, from an earlier release.
+# Most runs need no ledger, but this machine may have the only copy.
 - name: Read the promotion records, for a rollback or for GitOps
   ansible.builtin.include_tasks: "{{ __tasks }}/state/ledger.yml"
   vars:

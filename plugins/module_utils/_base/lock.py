@@ -98,7 +98,7 @@ def take(path: Path, pid: int, what: str, proc: Path = _PROC) -> None:
         raise ValueError(f"process {pid} does not exist")
     try:
         path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
-        # Do not lock ``path`` itself: earlier releases made it readable for everybody, and whoever can read a file can lock it.
+        # Do not lock ``path`` itself: it may be world-readable, and whoever can read a file can lock it.
         with held(path.with_name(f".{path.name}.gate"), seconds=_GATE_SECONDS):
             other = _read(path)
             if other is not None and other != me and holder_of(other.pid, proc) == other:
@@ -117,7 +117,7 @@ def held(path: Path, waiting: Callable[[str], None] | None = None, seconds: floa
     """Hold the lock at ``path`` during this block; see ``acquire``. Only this user can read the file."""
     with os.fdopen(os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600), "r+b") as handle:
         with suppress(PermissionError):  # a group shares the file
-            os.fchmod(handle.fileno(), 0o600)  # an earlier release made it readable for everybody
+            os.fchmod(handle.fileno(), 0o600)  # an existing file may be world-readable
         acquire(handle, path, waiting, seconds)
         yield
 

@@ -1,10 +1,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Versions of stored formats, so that every later release can read users' data. Readers check the version first.
+"""Versions of stored formats, so that users' data stays readable. Readers check the version first.
 
-A stored value without a version has version 1. If older releases would misread a changed format, introduce a new version: append a function to
-``upgrades`` that converts a value from the previous version, store ``version`` when writing, and add an example of the new version to
-``tests/fixtures/stored``.
+A stored value without a version has version 1. If a reader of the current version would misread a changed format,
+introduce a new version: append a function to ``upgrades`` that converts a value from the previous version, store
+``version`` when writing, and add an example of the new version to ``tests/fixtures/stored``.
 """
 
 from __future__ import annotations

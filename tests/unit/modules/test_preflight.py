@@ -32,7 +32,7 @@ def test_another_account_is_a_finding_among_others(tmp_path: Path, monkeypatch: 
 
 def test_git_takes_nothing_of_an_environments_folder(tmp_path: Path) -> None:
     folder = tmp_path / ".slipway/prod"
-    (folder / "tls").mkdir(parents=True)  # as an earlier release made it
+    (folder / "tls").mkdir(parents=True)  # a folder without a .gitignore
     (folder / "tls/ca.key").touch()
     (tmp_path / "site.yml").touch()
     subprocess.run(["git", "init", "--quiet", tmp_path], check=True)

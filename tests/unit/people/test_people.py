@@ -262,7 +262,7 @@ def test_nothing_secret_is_published_and_nobody_changes_a_copy_or_a_record(prod)
         assert not any(prod.kube.may(group, verb, "secrets", "kube-system") for verb, _ in asked)
 
 
-def test_the_next_run_narrows_the_developers_of_an_earlier_release_to_their_namespace(prod):
+def test_the_next_run_narrows_cluster_wide_developers_to_their_namespace(prod):
     cluster, group = prod.kube, PEOPLE["neighbour"]
     for name in ("slipway:readers", "slipway:readers-of-the-cluster"):
         path = f"{RBAC}/clusterrolebindings/{name}"

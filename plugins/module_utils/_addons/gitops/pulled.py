@@ -57,7 +57,7 @@ class Pulled:
 
     @property
     def is_early(self) -> bool:
-        """Whether the flux.yaml of an earlier release of Slipway is applied, which has two Kustomizations for all services."""
+        """Whether the applied flux.yaml has the layout with two Kustomizations for all services."""
         return not self.parts[flux.name(self.puller)]["spec"]["path"].endswith(f"/{flux.ENTRY}")
 
     @property

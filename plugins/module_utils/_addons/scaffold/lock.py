@@ -24,7 +24,7 @@ _CONFLICT = re.compile(r"^(?:<{7}|>{7}) ", re.MULTILINE)
 
 @dataclass(frozen=True)
 class Entry:
-    """A file as Slipway makes it. A lock from an earlier Slipway has no ``marks``, and also lists the team's files."""
+    """A file as Slipway makes it. A lock without ``marks`` also lists the team's files."""
 
     digest: str
     marks: Marks = ()

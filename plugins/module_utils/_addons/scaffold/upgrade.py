@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the files of a project that an earlier Slipway wrote, and the steps that their new texts need.
+"""Find the generated files of a project that are outdated, and the steps that their new texts need.
 
 Only a file that Slipway wrote is renewed, and only if Slipway's text of it has changed. A deleted file stays deleted.
 Inventories and services belong to the user.

@@ -43,7 +43,7 @@ class Alarms:
     prefix: str
 
     def loud(self) -> list[str]:
-        """If no alarm has our tags, an earlier release has created them all without."""
+        """If no alarm has our tags, they all count as ours, created untagged."""
         alarms = self._listed()
         resources = self.aws.together(lambda alarm: cloudwatch.as_resource(self.aws, alarm), alarms)
         tagged = {resource.name for resource in resources if Owner(only_own=True).owns(self.aws, resource)}

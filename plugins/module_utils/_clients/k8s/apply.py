@@ -170,7 +170,7 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
 
 
 def _note_starts(client: Client, planned: Plan, request: Request, jobs: list[Item]) -> None:
-    """Record the Jobs that start, after those with a proof. An earlier Slipway has not recorded the old version's."""
+    """Record the Jobs that start, after those with a proof. The old version's Job may have no record."""
     if request.change and not request.check:
         proven = filter(planned.migrated.proof, (*request.change.before, *request.manifests))
         migrations.note(client, request.namespace, planned.migrated, [*proven, *(item.manifest for item in jobs)])

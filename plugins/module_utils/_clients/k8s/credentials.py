@@ -66,7 +66,7 @@ def find(value: Any, path: tuple[str, ...] = (), name: str = "") -> Iterator[Fou
 
 
 def hidden(text: str) -> str:
-    """Return the text without credentials, for the differences to a file that an earlier version wrote."""
+    """Return the text without credentials, for the differences to an existing file that may contain some."""
     text = re.sub(r"(?<=repoURL: )(['\"]?)(\S+)", lambda found: found[0] if without_login(found[2]) == found[2] else "(hidden)", text)
     for pattern in detector.SHAPES.values():
         text = pattern.sub("(hidden)", text)

@@ -58,7 +58,7 @@ def stands_for(earlier: Object, job: Object, earlier_identity: Identity) -> bool
 
 
 def identified(known: Identities, manifests: Iterable[Object]) -> dict[str, Identity]:
-    """Add the migrations among these manifests. Those of an earlier Slipway lack the effect, and don't erase it."""
+    """Add the migrations among these manifests. A manifest without the effect does not erase a known one."""
     identities = dict(known)
     for job in filter(is_migration, manifests):
         if not identities.get(key_of(job), Identity()).effect:
@@ -94,7 +94,7 @@ class Known:
     def records(self) -> dict[str, Record]:
         """The stored records, and what the Jobs add.
 
-        A run may have ended before its Job did, and earlier releases of Slipway kept no record.
+        A run may have ended before its Job did, and a Job may have no record at all.
         """
         found = dict(self.stored)
         for job in sorted(self._live, key=_age):

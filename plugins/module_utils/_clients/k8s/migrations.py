@@ -25,7 +25,7 @@ _RELEASED = f"{labels.COMPONENT}=migration,{PART_OF}"
 _RECORD_OF = "slipway.platform/migrations-of"
 _KEY = "migrations"
 _IDENTITIES = "identities"
-"""A key of its own, which earlier releases of Slipway neither write nor misread."""
+"""A key of its own, so that the format of the key ``migrations`` stays unchanged."""
 
 
 class Observer(Protocol):
@@ -48,7 +48,7 @@ def records(client: Client, namespace: str) -> dict[str, Record]:
 
 
 def look(client: Client, namespace: str, again: Iterable[str] = (), released: Iterable[Object] = ()) -> Known:
-    """``released``: the manifests of stored revisions. They identify the migrations that an earlier Slipway ran."""
+    """``released``: the manifests of stored revisions. They identify migrations without a stored identity."""
     return with_records(client, namespace, Known(read(client, namespace), again=frozenset(again)), released)
 
 

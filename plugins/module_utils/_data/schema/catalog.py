@@ -94,7 +94,7 @@ class Element:
 
     @classmethod
     def from_json(cls, value: Any) -> Element:
-        """Raise ``InvalidInput`` for a value of another shape. Leave out the fields that a later release may add."""
+        """Raise ``InvalidInput`` for a value of another shape. Leave out unknown fields."""
         given = mapping(value)
         blank = cls(member(Kind, given.get("kind")), "", "", columns=tuple(texts(given.get("columns", []))))
         found = {each.name: getattr(blank, each.name) for each in fields(cls)}

@@ -216,7 +216,7 @@ class ReleaseChecks:
 
     def _match(self, entry: Entry, served: Served | None, definitions: Sequence[Object]) -> _Match:
         if served is None:
-            # The ledger of an earlier release of Slipway has only the promoted services.
+            # Without kept entries there is only the ledger, which has just the promoted services.
             only_ledger = self._purpose == "render" and self._state.promoted and not self._state.kept.entries
             return _Match.UNPROVEN if only_ledger else _Match.DIFFERENT
         if served.entry is not None:

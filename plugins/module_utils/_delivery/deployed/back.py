@@ -82,7 +82,7 @@ def _wanted(
 ) -> tuple[dict[str, Record], set[str], int]:
     """Return the records to release, the other services of the result, and the line of the ledger that has their state."""
     version = promotion.version.get("", "")
-    if not version:  # a plan of an earlier release of Slipway
+    if not version:  # the plan names a version for each service, and none for the whole
         wanted = {name: _record(records, [name], each) for name, each in promotion.version.items()}
     elif promotion.service:
         record = _record(records, [promotion.service, *earlier.get(promotion.service, ())], version)

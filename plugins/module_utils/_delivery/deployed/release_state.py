@@ -162,7 +162,7 @@ class ReleaseState:
         return self._was_promoted(sorted({each.image for manifests in asked for each in versions(manifests).values() if each.tag} - described))
 
     def _was_promoted(self, images: Iterable[str]) -> bool:
-        """Ask the registry about images that an earlier release of Slipway released. Whoever signed a record, it forbids and permits nothing."""
+        """Ask the registry whether these images were promoted. Any signer counts: the record permits nothing."""
         try:
             with self.anybody.connect() as connect:
                 found = [self.anybody.facts(image, ["promoted"], connect) for image in images]

@@ -71,7 +71,7 @@ def figures(drill: Fact) -> str:
 
 
 def coverage(drill: Fact) -> Coverage:
-    """Return the gaps that a drill has named. Those of earlier releases name none."""
+    """Return the gaps that a drill has named. An attestation without ``not_examined`` names none."""
     return Coverage.of(without=map(printable, drill.predicate.get("not_examined") or ()))
 
 

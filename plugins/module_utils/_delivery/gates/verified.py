@@ -94,7 +94,7 @@ def failure(part: Verified, candidate: Candidate, facts: Facts, now: datetime) -
 
 
 def coverage(fact: Fact) -> Coverage:
-    """Verifications of earlier releases name nothing."""
+    """A verification without ``examined`` and ``unexamined`` names nothing."""
     return Coverage.of(*(fact.predicate.get("examined") or ()), without=fact.predicate.get("unexamined") or ())
 
 

@@ -231,7 +231,7 @@ class Survey:
 
     @classmethod
     def from_json(cls, value: Sequence[Mapping[str, Any]]) -> Survey:
-        """Leave out the fields of later releases. Raise ``InvalidInput`` for anything else that is unknown."""
+        """Leave out unknown fields. Raise ``InvalidInput`` for anything else that is unknown."""
         try:
             return cls(tuple(map(Visit.from_json, value)))
         except (AttributeError, KeyError, TypeError, ValueError):

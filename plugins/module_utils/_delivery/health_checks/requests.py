@@ -95,7 +95,7 @@ class Request:
 
     @classmethod
     def from_json(cls, value: Mapping[str, Any]) -> Request:
-        """Leave out the account, as ``to_json`` does, and the fields of later releases.
+        """Leave out the account, as ``to_json`` does, and unknown fields.
 
         Raise ``InvalidInput`` for a value of the wrong type.
         """

@@ -40,7 +40,7 @@ def records(registry: Registry, repository: str, tags: Iterable[str], environmen
 
 
 def besides(known: Sequence[Record], others: Iterable[Record]) -> list[Record]:
-    """Return each of the other records once, unless it is known. Earlier releases signed a record twice, so only the statement counts."""
+    """Return each of the other records once, unless it is known. Compare statements: a record may be signed twice."""
     seen = {record.text for record in known}
     return list({record.text: record for record in others if record.text not in seen}.values())
 

@@ -70,7 +70,7 @@ class Record:
 
     @property
     def place(self) -> Mapping[str, Any]:
-        """The signed ``sequence`` and ``previous``; empty in records of earlier releases."""
+        """The signed ``sequence`` and ``previous``; empty if the record has no ``place``."""
         return self.statement.predicate.get("place") or {}
 
     @property

@@ -83,7 +83,8 @@ class Provisions:
 class Plan:
     """``upstream``: the previous environment. ``policy``: the digest of its content. ``manifests``: their change.
 
-    ``sent``: the digest of all manifests after the change. Without it, ``manifests`` is any text of the caller; earlier releases gave the diff of a dry run.
+    ``sent``: the digest of all manifests after the change. Without it, ``manifests`` is any text of the caller,
+    such as the diff of a dry run.
     ``way_back``: the ``version`` and ``service`` ("" for all) that a rollback asks for, and the services that it ``removes``.
     ``losses``: the tables and columns whose data its migrations lose, such as ``news-db/articles.body``.
     """
@@ -102,7 +103,7 @@ class Plan:
 
     @property
     def content(self) -> dict[str, Any]:
-        # Without the field, a plan that provisions nothing has the hash that earlier releases gave it.
+        # Without the field, a plan that provisions nothing has the same hash as a stored plan that lacks it.
         given = {name: value for name, value in asdict(self).items() if value is not None and name != "losses"}
         given |= {"losses": list(self.losses)} if self.losses else {}
         changes = [{name: value for name, value in asdict(change).items() if value or name != "description"} for change in self.changes]

@@ -52,7 +52,7 @@ Verdicts = list[tuple[str, Verdict]]  # each with its service
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 _LONGEST_NAME = 256
 _WAIT_FOR_BUILD = timedelta(days=7)
-_EARLIER = "an earlier release of Slipway made the plan, with values that the cluster chose in its hash: it needs a new plan and new approvals"
+_HASH_OF_DRY_RUN = "the plan's hash includes values that the cluster chose: it needs a new plan and new approvals"
 
 
 @dataclass(frozen=True)
@@ -298,10 +298,10 @@ def _differences(request: Request, held: Plan, today: Plan, here: Environment) -
     beside = begun and bool(later) and not {one.service for one in later} & {change.service for change in held.changes}
     if held.sent or not today.sent:
         return tuple(verify(held, today, request.rolling_out, begun, beside))
-    # A plan of an earlier release keeps its approvals wherever that release would have carried it out.
+    # A plan without `sent` hashes the diff of a dry run, and keeps its approvals while that diff is the same.
     then = replace(today, manifests=_text(request.manifests), sent=None)
     found, others = (verify(held, each, request.rolling_out, begun, beside) for each in (then, replace(then, manifests=held.manifests)))
-    return (*others, _EARLIER) if set(found) - set(others) else tuple(found)
+    return (*others, _HASH_OF_DRY_RUN) if set(found) - set(others) else tuple(found)
 
 
 def _awaited(verdict: Verdict) -> Verdict:

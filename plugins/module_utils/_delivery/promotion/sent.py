@@ -91,7 +91,7 @@ def _is_manifest(value: Any) -> bool:
 
 
 def without_derived(value: Any) -> Any:
-    """Leave out the hashes that follow from the rest. Plans of earlier releases lack them."""
+    """Leave out the hashes that follow from the rest. A stored plan may lack them."""
     if isinstance(value, list):
         return [without_derived(item) for item in value]
     if not isinstance(value, dict):

@@ -138,7 +138,7 @@ class Shared:
         return self._with_attached(found, cut) if cut else found
 
     def _join(self, file: Copy, shared: Sequence[Copy]) -> Verified:
-        """Return the ledger if only the file differs, as that of an earlier release does if another machine was taken over first."""
+        """Return the ledger if only the file differs, as an unshared one does if another machine's came first."""
         verified = {copy: self._verify(copy) for copy in (*shared, file)}
         best = max(shared, key=lambda copy: len(copy.data))
         if other := next((copy for copy in shared if not best.data.startswith(copy.data)), None):

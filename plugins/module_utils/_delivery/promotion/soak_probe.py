@@ -42,7 +42,7 @@ def probe(service: str, verification: Fact, source: Source | None) -> SoakProbeR
 
 
 def signed_answers(verifications: Iterable[Fact]) -> Sequence[Mapping[str, Any]]:
-    """Return the pages of the newest pass. Verifications of earlier releases have none."""
+    """Return the pages of the newest pass. A verification without ``answers`` has none."""
     newest = max(filter(passed, verifications), key=lambda fact: fact.time, default=None)
     return newest.predicate.get("answers") or () if newest else ()
 

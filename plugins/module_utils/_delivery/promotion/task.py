@@ -196,7 +196,7 @@ def _plan_files(params: dict[str, Any], entries: list[waiting.Entry], has_store:
     files = waiting.cache(plans, Path(params["directory"], "plans"))
     own = Path(params["directory"], "plan.json")
     last = plan.read(own) if own.exists() else None
-    # The environment lacks this machine's last plan if it has no cluster, or if an earlier release saved the plan.
+    # The environment lacks this machine's last plan if it has no cluster, or if the plan has no `commit`.
     if last and (not has_store or last.commit is None) and last.plan not in [saved.plan for saved in plans]:
         plans, files = [*plans, last], [*files, str(own)]
     if params["version"]:

@@ -54,7 +54,10 @@ def then(records: Sequence[Record], version: str, running: Collection[str]) -> T
 
 
 def _guessed(records: Sequence[Record], earlier: Sequence[Record], running: Collection[str]) -> dict[str, str]:
-    """Records of earlier releases of Slipway do not name the other services. Take those that still run, unless a first record shows that they came later."""
+    """Guess the other services for a record that does not name them.
+
+    Take those that still run, unless a first record shows that they came later.
+    """
     first = {each.service: each for each in reversed(records)}
     known = {each.service: each.release["version"] for each in earlier}
     return {name: known.get(name, "") for name in running if name in known or name not in first or first[name].statement.predicate["before"]}

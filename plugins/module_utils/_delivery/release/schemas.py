@@ -144,7 +144,7 @@ class Watch:
         elif name in self.begun:
             self._show_output(job, known, is_idle=False)
         elif known.steps and not known.open_step and steps.count_for(known.steps, digest_in(job)) is None:
-            # Either it had nothing to do, or an earlier release of Slipway has run it without a look.
+            # Either it had nothing to do, or it ran without a comparison of the schemas.
             steps_now = (*known.steps, Step(digest_in(job), unread=not is_proven))
             record.write(self.client, self.namespace, service, replace(known, steps=steps_now))
         self._done.add(name)

@@ -150,7 +150,7 @@ class State:
         value = read_json(text, where)
         value = FORMAT.open(value, value.get(stored.FIELD), where)
         services = {name: _stage(each) for name, each in value["services"].items()}
-        # Rollouts that an earlier release of Slipway began lack these.
+        # These fields are optional in the stored state.
         later = (tuple(value.get("rejected", ())), value.get("locked_out", False), value.get("replaced", False))
         return cls(services, value["paused"], tuple(value["words"]), value["fault"], *later, value.get("baseline", {}))
 

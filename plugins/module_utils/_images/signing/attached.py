@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Signed statements that are attached to an image.
 
-``attach`` writes a Sigstore bundle as OCI referrer, as ``cosign attest`` 3 does. ``read`` also reads the envelopes that older versions
-store under the tag ``sha256-<hex>.att``. Anybody who may write to the registry can attach a statement, so only its signature counts, and
-only for the digests that the signed statement names.
+``attach`` writes a Sigstore bundle as OCI referrer, as ``cosign attest`` 3 does. ``read`` also reads the envelopes
+that cosign 2 stores under the tag ``sha256-<hex>.att``. Anybody who may write to the registry can attach a statement,
+so only its signature counts, and only for the digests that the signed statement names.
 """
 
 from __future__ import annotations

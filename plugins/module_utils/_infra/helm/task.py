@@ -97,7 +97,10 @@ def _notes(locked: Iterable[Release], foreign: Iterable[Release], known: Mapping
 
 
 def _list(client: Client, namespace: str) -> tuple[dict[str, str], set[str]]:
-    """Read the role's list, and its shared releases. A release has no time there until its installation has ended, and in the lists of earlier versions."""
+    """Read the role's list, and its shared releases.
+
+    A release has no time there until its installation has ended, or if the list has no ``times``.
+    """
     data = (client.get(CONFIG_MAP, namespace, "charts") or {}).get("data") or {}
     times = read_json(data.get("times", "{}"), f"times in the ConfigMap {namespace}/charts")
     return {key: times.get(key, "") for key in data.get("installed", "").split()}, set(data.get("shared", "").split())

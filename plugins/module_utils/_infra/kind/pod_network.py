@@ -23,7 +23,7 @@ _LOOK = """
 kubectl get daemonset --all-namespaces --selector app.kubernetes.io/name=pod-network --output \
   'jsonpath={range .items[*].spec.template.spec.containers[*]}{.image} {.env[?(@.name=="NETWORK_POLICY")].value}{"\\n"}{end}'
 """
-# Agents of earlier releases run in kube-system. They go last, so that an interrupted update is repeated.
+# A cluster may have agents in kube-system. They go last, so that an interrupted update is repeated.
 _APPLY = f"""
 {APPLY}
 command kubectl --kubeconfig etc/kubernetes/admin.conf rollout status daemonset/pod-network --namespace pod-network --timeout 90s

@@ -55,7 +55,7 @@ def fetch(backend: StateBackend, store: Store) -> Synced:
 
 
 def take_over(backend: StateBackend, store: Store) -> Synced:
-    """Also store the units that the cluster lacks: an earlier release of Slipway kept them on one machine."""
+    """Also store the units that the cluster lacks: this machine may have their only copy."""
     return _sync(backend, store, lambda there: there is None)
 
 

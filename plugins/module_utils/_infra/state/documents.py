@@ -111,7 +111,7 @@ class Store:
             self.copies.drop(self._secret(document.group, document.name))
 
     def publish(self) -> None:
-        """Bring all copies up to date. An interrupted run, or an earlier release of Slipway, has written none."""
+        """Bring all copies up to date. They may be missing, as after an interrupted run."""
 
         def harmless() -> list[Object]:
             labels = f"{_ENVIRONMENT}={self.environment},{_GROUP} in ({','.join(HARMLESS)})"

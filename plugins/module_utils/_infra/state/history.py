@@ -3,7 +3,7 @@
 """Store releases as revisions: Secrets of type ``slipway.platform/release.v1`` in the namespace, each with the manifests of one release.
 
 A release that does not fit into one Secret has version 2: its Secret contains the first piece and the number of pieces, and further Secrets contain
-the others. A release of Slipway that knows only version 1 finds truncated content, and stops before it changes anything.
+the others. A reader of version 1 finds truncated content, and stops before it changes anything.
 
 Several releases may be on their way at once, each with parts of its own (``parts.py``). One that ends after a later one is merged into a new revision.
 
@@ -161,7 +161,7 @@ def _sealing(seals: Seals, revision: Revision, *guarded: Sequence[Object]) -> di
 
 
 def _seal(client: Client, seals: Seals, annotations: Mapping[str, str | None], required: bool = False) -> None:
-    """Write seals. The first ones bring those of the revisions that an earlier release of Slipway has stored."""
+    """Write seals. The first ones bring those of the revisions that are already stored without any."""
     earlier = read(client, seals.namespace, seals.name) if annotations and seals.live and not seals.found else []
     inherited = {key: value for each in earlier for key, value in _sealing(seals, each).items()}
     seals.write(client, {**inherited, **annotations}, required)
@@ -180,7 +180,7 @@ def doubts(revisions: Iterable[Revision | None]) -> list[str]:
     for each in filter(None, revisions):
         more = len(each.unheeded) - _NAMED
         names = ", ".join(each.unheeded[:_NAMED]) + (f" and {more} more" if more > 0 else "")
-        who = "an earlier release of Slipway or somebody who may write Secrets has stored or changed it"
+        who = "it was stored without a seal, or somebody who may write Secrets has changed it"
         if each.unheeded or each.trust == FOREIGN:
             left = f"; so it has no say in {names}" if names else ""
             found[each.number] = f"revision {each.number} is not sealed: {who}{left}"
@@ -188,7 +188,7 @@ def doubts(revisions: Iterable[Revision | None]) -> list[str]:
 
 
 def _with_changes(revision: Revision, revisions: Sequence[Revision]) -> Revision:
-    """Earlier releases of Slipway did not store the changes."""
+    """Derive the changes of a revision that was stored without them."""
     before = [r.manifests for r in revisions if r.number < revision.number and r.status in (DEPLOYED, SUPERSEDED)]
     return replace(revision, changes=parts.changed(before[-1] if before else (), revision.manifests))
 
@@ -377,7 +377,7 @@ def put(client: Client, namespace: str, name: str, revisions: Sequence[Revision]
     for other in (r for r in here if r not in revisions):
         _delete(client, namespace, name, other)
     for each in (r for r in revisions if r not in here):
-        # An earlier release of Slipway has saved its revisions unchecked.
+        # A saved revision may never have been checked.
         guarded = [each.manifests] if confined.is_usual(each.manifests, namespace) else []
         _create(client, namespace, name, replace(each, trust=FOUND), guarded, each.created)
 

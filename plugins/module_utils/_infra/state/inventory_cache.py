@@ -56,7 +56,7 @@ def load(path: Path) -> Note | None:
     """Return None if the file is missing or damaged."""
     try:
         found = read_json_file(path, KEPT)
-        return Note(**found) if "promotion" in found else None  # earlier releases noted less
+        return Note(**found) if "promotion" in found else None  # a note without this field is incomplete
     except (*_UNREADABLE, TypeError):
         return None
 

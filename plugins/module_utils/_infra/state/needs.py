@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tell what the releases of a namespace still need. Whatever provisions asks here before it removes anything.
 
-The answer comes from the manifests of the running, the pending and the previous revision, so it also covers those of older releases of Slipway. Live objects
-count too: a cluster that pulls its state has no history.
+The answer comes from the manifests of the running, the pending and the previous revision, so it needs no record of
+its own. Live objects count too: a cluster that pulls its state has no history.
 
 Whoever may change a service can write these manifests. So a need only keeps what exists; it never creates anything.
 """

@@ -48,8 +48,8 @@ def fetch(backend: StateBackend) -> Fetched:
     except (Unreachable, Denied, InvalidInput) as error:
         return _out_of_reach(backend, error, elsewhere)
     earlier = (
-        f"environment {backend.environment} runs, but an earlier release of Slipway kept its results on the machine that made it: "
-        "run `rollout.yml` there once with this release, which stores them in the cluster"
+        f"environment {backend.environment} runs, but its results are only on the machine that created it: "
+        "run `rollout.yml` there once with this version of Slipway, which stores them in the cluster"
     )
     return Fetched(earlier if released else "", tuple(synced.warnings), elsewhere, asleep, limited)
 

@@ -72,13 +72,13 @@ def hold(path: Path) -> subprocess.Popen[str]:
 def test_a_reader_of_the_runs_lock_keeps_nobody_waiting(tmp_path: Path, other: subprocess.Popen[bytes]) -> None:
     take(tmp_path / "lock", os.getpid(), "environment local")
     assert [path for path in tmp_path.iterdir() if path.stat().st_mode & 0o077] == []
-    (tmp_path / "lock").chmod(0o644)  # as an earlier release left it
+    (tmp_path / "lock").chmod(0o644)  # world-readable
     with hold(tmp_path / "lock") as reader:
         take(tmp_path / "lock", os.getpid(), "environment local")
         reader.kill()
 
 
-def test_only_its_user_can_open_a_lock_also_one_of_an_earlier_release(tmp_path: Path) -> None:
+def test_only_its_user_can_open_a_lock_also_a_world_readable_one(tmp_path: Path) -> None:
     (tmp_path / "old").touch(mode=0o644)
     for name in ("old", "new"):
         with held(tmp_path / name):

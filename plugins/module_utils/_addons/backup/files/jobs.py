@@ -131,7 +131,7 @@ class Jobs:
     def record(self, target: BackupTarget, point: Point) -> Mapping[str, Any]:
         """Return the summary that the job wrote: ``items`` of the source's fingerprint, the ``claim``, and the number of ``moving`` files.
 
-        ``changed`` has the first of their names, unless the point is of an earlier release.
+        ``changed`` has the first of their names, if the summary has that field.
         """
         text = self._restic(target).run("dump", "--no-lock", point.id, f"/{points.RECORD}/{steps.SUMMARY}").stdout
         found: Mapping[str, Any] = read_json(text, f"the record of {target.name}", KEPT)

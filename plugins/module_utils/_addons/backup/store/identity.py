@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.catal
 AGENT = {"to": [{"ipBlock": {"cidr": "169.254.170.23/32"}}], "ports": [{"port": 80, "protocol": "TCP"}]}
 """The rule of a NetworkPolicy for the agent of Pod Identity on each node."""
 SHARED_ACCOUNT = "slipway-backups"
-"""The service account with which all pods saved in earlier releases of Slipway."""
+"""The service account of the shared layout, in which all pods save under the same identity."""
 _OURS = "slipway:backups-of"
 _ANY_HISTORY = "????????-??????-????"  # a * would also match slashes, and so the folders in other repositories
 _SETTLE_SECONDS = 5  # a pod that is created at once may start without the identity
@@ -50,7 +50,7 @@ def ensure(store: Store, namespace: str, repository: str, read_only: bool, check
 
 
 def retire(given: Given, shared_in_use: bool, check_mode: bool, progress: Progress) -> bool:
-    """Take the rights from the shared roles of earlier releases, and from roles that write only to a past history.
+    """Take the rights from the roles of the shared account, and from roles that write only to a past history.
 
     Return whether any had some. A pipeline may delete no role. ``shared_in_use``: PostgreSQL still saves with one.
     """

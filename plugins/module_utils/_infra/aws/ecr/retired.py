@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Remove lifecycle rules of an earlier release also from our repositories that a task no longer lists."""
+"""Remove retired lifecycle rules, also from our repositories that a task no longer lists."""
 
 from __future__ import annotations
 

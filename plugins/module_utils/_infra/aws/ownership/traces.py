@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recognise our resources that lack our tags: AWS created them for one of ours, or an earlier release gave them none.
+"""Recognise our resources that lack our tags: AWS created them for one of ours, or we created them untagged.
 
-Each text here is one that a released commit has written. It must stay, even if today's roles write another.
+Existing resources may carry each text here. It must stay, even if the roles write another.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ def backup_repository(aws: Aws, resource: Resource) -> bool:
 
 
 def role(aws: Aws, resource: Resource) -> bool:
-    """Earlier releases also removed the tags when they took the rights from a role of the backups."""
+    """A role of the backups may have lost its tags together with its rights."""
     details = aws.call("iam", "get_role", RoleName=resource.name)["Role"]
     if _ROLE_DESCRIPTION.fullmatch(details.get("Description", "")):
         return True

@@ -65,7 +65,7 @@ func (c cluster) claim(name, change string) {
 	c.Put(claims+name, `{"metadata": {"annotations": {"volume.kubernetes.io/storage-provisioner": "slipway.platform/shared-folder"}}}`)
 }
 
-// oldVolume adds a released volume with data, as upstream's library for provisioners wrote it for earlier releases.
+// oldVolume adds a released volume with data, in the format of upstream's library for provisioners.
 func (c cluster) oldVolume(name, change string) {
 	c.fill(name)
 	c.Put(volumesPath+"/"+name, fmt.Sprintf(`{"metadata": {"uid": %q, "finalizers": ["kubernetes.io/pv-protection"],

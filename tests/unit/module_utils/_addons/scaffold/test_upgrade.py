@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pins of a new project, and the upgrade of one that an earlier Slipway wrote."""
+"""The pins of a new project, and the upgrade of one with outdated files."""
 
 from __future__ import annotations
 

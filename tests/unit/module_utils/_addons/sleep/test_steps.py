@@ -134,7 +134,7 @@ def test_a_controller_that_pulls_is_paused_first_and_resumed_last(cluster: Clust
     assert "slipway-stage.web" not in cluster.events
 
 
-def test_an_environment_wakes_that_an_earlier_release_put_to_sleep(cluster: Cluster) -> None:
+def test_an_environment_wakes_from_a_stored_example(cluster: Cluster) -> None:
     kept = stored.read("sleep-1.json")
     cluster.workload("web", 0)
     cluster.workload("postgres", 0, "postgres", "StatefulSet", OF_A_ROLE)

@@ -156,7 +156,7 @@ def test_earlier_images_return_without_their_migration_until_the_data_is_replace
 def test_an_old_migration_runs_only_by_force_and_its_failure_blocks_nothing(cluster, tmp_path):
     first, second = rendered(tmp_path, 2).definitions, rendered(tmp_path, 3, "two").definitions
     assert not cluster.release(first)
-    cluster.api.objects.pop("/api/v1/namespaces/hello/configmaps/slipway.migrations.hello")  # as an earlier Slipway has left it
+    cluster.api.objects.pop("/api/v1/namespaces/hello/configmaps/slipway.migrations.hello")  # a Job without a record
     assert cluster.release(second)
     assert (cluster.release(revision="previous"), cluster.left_out()) == (False, True)
     assert (cluster.release(first), cluster.left_out(), cluster.done.changed) == (False, True, False)

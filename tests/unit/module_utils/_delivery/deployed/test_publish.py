@@ -179,7 +179,7 @@ def test_an_unfinished_release_denies_until_a_key_says_that_the_version_stayed(s
 
 
 @pytest.mark.slow
-def test_statements_of_an_earlier_release_are_mended_from_the_history(stage):
+def test_statements_without_an_end_are_mended_from_the_history(stage):
     for number, hours in ((1, 3), (2, 1), (3, 2)):
         stage.release(tells=False, shop=number)
         stage.say("deployed", "shop", number, release=str(number))
@@ -337,7 +337,7 @@ def test_the_builds_of_all_stored_revisions_have_pins(stage, monkeypatch, immuta
     stage.fake.immutable = immutable
     for turn in range(20):
         manifests, digest = dice.choice(builds)
-        stage.publish("before", "", {"pins": turn > 2}, definitions=manifests)  # at first, as an earlier release
+        stage.publish("before", "", {"pins": turn > 2}, definitions=manifests)  # at first without pins
         revision = history.begin(*stage.place, history.read(*stage.place), manifests, 0)
         if dice.random() < 0.2:
             history.fail(*stage.place, revision, "broken")

@@ -263,7 +263,7 @@ def test_no_other_description_takes_the_place_of_a_damaged_one(world, prod, monk
         prod.promote("v1.0.0", "v1.0.0-rc.1")
 
 
-def test_statements_of_earlier_releases_leave_the_checkout_its_say_with_a_warning(world, stage, prod):
+def test_statements_without_a_spec_leave_the_checkout_its_say_with_a_warning(world, stage, prod):
     world.edit(3)
     stage.promote("v1.1.0-rc.1", "build-3", earlier=True)
     world.edit(4)
@@ -365,7 +365,7 @@ def test_the_registry_has_a_description_that_the_environment_has_lost(world, gro
     assert grown.runs() == {"shop": (1, 1)}
 
 
-def test_records_of_earlier_releases_lead_back_too(world, stage):
+def test_records_without_the_other_services_lead_back_too(world, stage):
     for number, services, alone in ((1, ("shop", "stock"), ""), (2, ("shop",), "shop"), (3, ("shop", "stock", "fresh"), "")):
         world.edit(number, *services)
         stage.promote(f"v{number}.0.0-rc.1", f"build-{number}", alone, earlier=True)
@@ -530,7 +530,7 @@ def test_a_second_rollback_and_the_gates_follow_versions_of_one_image(street):
     with pytest.raises(Refused, match=r"older than the running v1\.0\.0-rc\.1"):
         street.offer("v0.9.0-rc.1", 2, 1)
     street.offer("v1.0.1-rc.1", 1, 4)
-    street.lose_descriptions()  # as in the history of an earlier release of Slipway
+    street.lose_descriptions()  # revisions without service specs
     street.module("release", **street.at, revision="2")
     assert [street.status()["services"][0][key] for key in ("version", "as_intended")] == ["v2.0.0-rc.1", "yes"]
 

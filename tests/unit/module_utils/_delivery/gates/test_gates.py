@@ -680,7 +680,7 @@ def test_a_verification_names_what_it_has_not_examined():
     newer = replace(verified(), predicate=predicate)
     reason = verdict("verified", with_facts(newer, instead_of=("verified",))).reason
     assert reason.endswith("; not examined: network, secrets")
-    assert verdict("verified").reason.endswith("by stage-bot"), "that of an earlier release counts"
+    assert verdict("verified").reason.endswith("by stage-bot"), "one that names no coverage counts"
 
 
 @pytest.mark.parametrize(

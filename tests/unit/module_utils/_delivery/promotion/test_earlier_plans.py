@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plan that promote.yml of an earlier commit has left waiting keeps its hash and its approvals."""
+"""A waiting plan without ``sent``, written by the commit below, keeps its hash and its approvals."""
 
 import json
 import subprocess

@@ -136,7 +136,7 @@ def test_a_checkout_that_lacks_a_service_finds_its_records(team):
     assert versions(team, cluster=False, services=("hello",))[-1] == "herald v1.1.0"
 
 
-def test_a_ledger_of_an_earlier_release_keeps_its_hashes_and_check_mode_shares_nothing(team):
+def test_an_unshared_ledger_keeps_its_hashes_and_check_mode_shares_nothing(team):
     for version in ("v1.0.0", "v1.1.0"):
         team.record_as_before("old", version)
     before, tags = team.file("old").read_bytes(), dict(team.fake.tagged)
@@ -147,7 +147,7 @@ def test_a_ledger_of_an_earlier_release_keeps_its_hashes_and_check_mode_shares_n
 
 
 @pytest.mark.parametrize("seed", seeds(6))
-def test_separate_ledgers_of_earlier_releases_lose_nothing_whoever_comes_first(team, seed):
+def test_separate_unshared_ledgers_lose_nothing_whoever_comes_first(team, seed):
     dice, wanted = random.Random(seed), []
     for number, machine in enumerate(dice.sample("aabbb", 5)):
         wanted.append(f"{dice.choice(SERVICES)} v1.{number}.0")
@@ -159,7 +159,7 @@ def test_separate_ledgers_of_earlier_releases_lose_nothing_whoever_comes_first(t
     assert all(any(path.read_bytes().startswith(data) for path in team.file(machine).parent.iterdir()) for machine, data in files.items())
 
 
-def test_an_earlier_release_that_goes_on_alone_is_added_or_told_what_to_do(team):
+def test_a_ledger_that_goes_on_alone_is_added_or_told_what_to_do(team):
     team.record("a", team.plan("v1.0.0"))
     team.record_as_before("old", "v1.1.0")
     assert versions(team, "old") == ["hello v1.0.0", "hello v1.1.0"]

@@ -112,7 +112,7 @@ def test_stored_descriptions_open_and_keep_their_hash(tmp_path):
     found.add([replace(entry, alias="build-1", order=2.0)], [])
     assert [each.alias for each in spec_store.Kept(None, tmp_path).entries] == ["", "build-1"]
     before, after = (json.loads(text)["entries"][-1] for text in (documents["index"], (tmp_path / "services/index.json").read_text()))
-    assert after.keys() == before.keys(), "earlier releases refuse other fields"
+    assert after.keys() == before.keys(), "readers of this format refuse other fields"
 
 
 @pytest.mark.parametrize("spelling", ["state", "playbooks/../state", "playbooks/.././state/", "link/state"])

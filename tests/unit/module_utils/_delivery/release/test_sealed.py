@@ -155,7 +155,7 @@ def test_a_sealed_revision_brings_its_quota_back_and_an_earlier_one_names_it(api
     assert warning.endswith("no say in ResourceQuota x/services")
 
 
-def test_a_failed_quota_is_taken_back_to_that_of_an_earlier_release(api, client):
+def test_a_failed_quota_is_taken_back_to_that_of_an_unsealed_revision(api, client):
     go(client, manifests("one"))
     revisions.unseal(api, "x")
     api.faults.append(Fault("PATCH", "configmaps/flags", 422, {"message": "no"}))

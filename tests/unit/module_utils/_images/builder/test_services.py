@@ -183,7 +183,7 @@ def test_an_unused_base_leaves_no_trace_in_an_image(fake: FakeRegistry, folder: 
     assert services._recipe(offered, image).all_arguments == {}
 
 
-def test_the_key_of_an_image_on_both_bases_is_that_of_earlier_releases(fake: FakeRegistry, tmp_path: Path) -> None:
+def test_the_key_of_an_image_on_both_bases_is_stable(fake: FakeRegistry, tmp_path: Path) -> None:
     (tmp_path / "Containerfile").write_text("FROM $BUILD_BASE\nFROM $RUNTIME_BASE\n")
     image = wanted(fake, tmp_path, bases={"BUILD_BASE": OTHER_BASE, "RUNTIME_BASE": BASE})
     assert image.key == "d3d663e45cd2e72c"

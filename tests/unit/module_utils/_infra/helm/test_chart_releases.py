@@ -56,7 +56,7 @@ def cluster(tmp_path: Path) -> Iterator[Cluster]:
     ("listed", "ours"),
     [
         ({"installed": "charts/mail", "times": json.dumps({"charts/mail": FIRST})}, True),
-        ({"installed": "charts/cache charts/mail"}, True),  # as earlier versions wrote it
+        ({"installed": "charts/cache charts/mail"}, True),  # a list without times
         ({"installed": "charts/mail", "times": json.dumps({"charts/mail": ""})}, True),  # the run was killed during the installation
         ({"installed": "charts/mail", "times": json.dumps({"charts/mail": ANEW})}, False),
         ({"installed": "tools/mail charts/mail-2"}, False),

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record of a cluster: what earlier releases wrote still describes their clusters, and a damaged one costs nobody a cluster."""
+"""The record of a cluster: each stored format describes its cluster, and a damaged one costs nobody a cluster."""
 
 from __future__ import annotations
 

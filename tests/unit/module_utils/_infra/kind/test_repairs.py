@@ -106,7 +106,7 @@ def storage_class(name: str, provisioner: str) -> str:
 
 
 class Standing:
-    """A cluster that an earlier release made, in a folder."""
+    """A cluster without the repairs, in a folder."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -207,7 +207,7 @@ def test_check_mode_shows_them_and_mends_none(standing: Standing) -> None:
     assert (foreseen.before, foreseen.after, foreseen.actions) == (done.before, done.after, done.actions)
 
 
-def test_the_pod_network_of_an_earlier_release_is_replaced_and_observes_policies_on_request(standing: Standing) -> None:
+def test_an_outdated_pod_network_is_replaced_and_observes_policies_on_request(standing: Standing) -> None:
     folder = standing.folder
     (folder / "agent").write_text("slipway.platform/pod-network:v1 \n")
     (folder / "image").write_bytes(b"image;")
@@ -264,7 +264,7 @@ def test_our_own_agent_is_probed_too_and_again_after_an_update(standing, closed,
     assert standing.converge().network_policy == verdict
 
 
-def test_the_volume_provisioner_of_an_earlier_release_is_replaced(standing: Standing) -> None:
+def test_an_outdated_volume_provisioner_is_replaced(standing: Standing) -> None:
     folder, release = standing.folder, standing.release("volume-provisioner")
     standing.converge()
     (folder / "storage-provisioner").write_text(deployment("volume-provisioner", "example.org/program:v1"))

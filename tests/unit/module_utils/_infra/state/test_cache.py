@@ -74,7 +74,7 @@ def test_machines_take_turns_and_lose_their_files_at_any_time(machines, seed):
         machine.save(**{name: machine.result(step)})
 
 
-def test_files_of_an_earlier_release_are_taken_over_and_a_second_authority_is_put_aside(api, machines):
+def test_files_of_a_single_machine_are_taken_over_and_a_second_authority_is_put_aside(api, machines):
     first, second, third = machines
     first.issue(ca="first")
     second.issue(ca="second")

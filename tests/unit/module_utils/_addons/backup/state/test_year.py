@@ -74,7 +74,7 @@ class Ecr(FakeRegistry):
 
 @pytest.fixture
 def account(monkeypatch: pytest.MonkeyPatch) -> Iterator[aws.Aws]:
-    """It has the repositories of an earlier release, with the rule for untagged manifests, and then gets prod's."""
+    """It has repositories with the retired rule for untagged manifests, and then gets prod's."""
     given = {name: value for name, value in PROD.items() if name.startswith("registry_")}
     wanted = variable("registry", "__registry_repositories", registry_repositories=["hello", "herald"], **given)
     wanted = [{name: item[name] for name in ("name", "mutable_tags", "lifecycle")} for item in wanted]

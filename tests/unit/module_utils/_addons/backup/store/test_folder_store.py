@@ -153,7 +153,7 @@ def test_all_checkouts_use_the_store_of_their_cluster(site: Site, path: str, lin
     assert (site.files(), site.api.writes()) == before
 
 
-def test_a_note_of_an_earlier_release_leads_to_the_store(site: Site) -> None:
+def test_a_note_without_a_relative_path_leads_to_the_store(site: Site) -> None:
     (site.project / ".slipway-backups/shop").mkdir(parents=True)
     first = site.ensure()
     del site.api.objects["/api/v1/namespaces/kube-system/configmaps/slipway-shop-backups"]["data"]["relative"]
