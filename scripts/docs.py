@@ -45,6 +45,8 @@ SHARED = parse_yaml(plugin("doc_fragments", "controller").ModuleDocFragment.DOCU
 ARCHITECTURE = CHECKOUT / "docs/design/architecture.md"
 DOCSITE = CHECKOUT / "docs/docsite/rst/guides.rst"
 TABLE_BEGINS = "<!-- `make docs` writes the rest from each `__init__.py`. -->\n"
+LIMITS = CHECKOUT / "docs/reference/limits.md"
+LIMITS_BEGIN = "<!-- `make docs` writes the rest from `_base/limits.py`. -->\n"
 WAIVERS = """\
 If going on could give a wrong result, lose data or expose something, Slipway stops before it changes anything. The
 message says how to remove the danger. If you may accept it instead, the message also prints the line to write:
@@ -91,13 +93,12 @@ def pages() -> dict[Path, str]:
     index = ["# Reference", "", "| Role | |", "| --- | --- |", *role_lines]
     index += ["", "The script `./slipway` has [these verbs](verbs.md)."]
     index += ["", "An inventory has [these variables](inventory.md)."]
-    index += ["", "Files and answers have [limits of size and nesting](limits.md)."]
+    index += ["", "Each run [validates its input and enforces size limits](limits.md)."]
     index += module_sections()
     index += ["", "## Attributes of all modules", "", "| Attribute | Support | |", "| --- | --- | --- |", *attribute_rows(SHARED)]
     written[Path("inventory.md")] = inventory_page()
     written[Path("verbs.md")] = verbs_page()
     written[Path("waivers.md")] = waivers_page()
-    written[Path("limits.md")] = limits_page()
     written[Path("README.md")] = "\n".join(index) + "\n"
     return {path: GENERATED + text for path, text in written.items()}
 
@@ -146,15 +147,12 @@ def purpose(package: Path) -> str:
 
 
 def limits_page() -> str:
-    lines = ["# Limits of input", "", "Slipway rejects larger inputs before it changes anything. The error names the file and the limit, and says what to do."]
-    lines += ["", "| Input | Size | Values | Nesting | If it is larger |", "| --- | --- | --- | --- | --- |"]
+    lines = ["", "| Input | Size | Values | Nesting | If it is larger |", "| --- | --- | --- | --- | --- |"]
     for limit in limits.TABLE:
         lines += [f"| {limit.what} | {limits.size_text(limit.size)} | {f'{limit.values:,}' if limit.values else ''} | {limit.depth or ''} | {limit.advice} |"]
-    lines += ["", "Keys count as *values*, too. *Nesting* is the depth of lists and mappings inside each other. Aliases of YAML are expanded before counting."]
     lines += ["", "| Number of | At most | If there are more |", "| --- | --- | --- |"]
     lines += [f"| {count.what} | {count.most:,} | {count.advice} |" for count in limits.COUNTS]
-    lines += ["", "The range of a single setting is in its schema, such as `docs/score.schema.json`, or on the page of its role or module."]
-    return "\n".join(lines) + "\n"
+    return LIMITS.read_text().partition(LIMITS_BEGIN)[0] + LIMITS_BEGIN + "\n".join(lines) + "\n"
 
 
 def verbs_page() -> str:
@@ -187,7 +185,7 @@ def waivers_page() -> str:
 
 def inventory_page() -> str:
     catalogue = variables.Catalogue.of(CHECKOUT)
-    lines = ["# Variables of an inventory", "", "Each run [checks them](first-check.md#checks-of-the-inventory) first."]
+    lines = ["# Variables of an inventory", "", "Each run [checks them](limits.md#checks-of-the-inventory) first."]
     for role in ("", *dict.fromkeys(catalogue.roles.values())):
         options = {name: variable_row(name, catalogue.option(name)) for name in sorted(catalogue.names) if catalogue.roles.get(name, "") == role}
         derived = ", ".join(f"`{name}`" for name in sorted(catalogue.derived) if catalogue.roles[name] == role)
@@ -342,7 +340,7 @@ def markdown(text: str) -> str:
 
 def main(check: bool) -> int:
     wanted = {TARGET / path: text for path, text in pages().items()} | {TARGET.parent / "inventory.schema.json": inventory_schema()}
-    wanted |= {ARCHITECTURE: architecture_page(), DOCSITE: docsite_page()}
+    wanted |= {ARCHITECTURE: architecture_page(), DOCSITE: docsite_page(), LIMITS: limits_page()}
     wanted |= {CHECKOUT / "CHANGELOG.md": changelog_page()}
     stale = [path for path in TARGET.rglob("*.md") if path not in wanted and path.read_text().startswith(GENERATED)]
     different = [path for path, text in wanted.items() if not path.exists() or path.read_text() != text]
