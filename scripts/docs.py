@@ -156,9 +156,9 @@ def limits_page() -> str:
 
 
 def verbs_page() -> str:
-    lines = ["# Verbs of ./slipway", "", "Run a verb in a project's folder. `--help` after a verb shows the same options."]
+    lines = ["# Verbs of ./slipway", "", "Run these in your project. Add `--help` to a verb to see its options."]
     lines += ["`./slipway --version` prints the installed version. See also [the exit statuses](playbooks.md#exit-statuses)."]
-    lines += ["", "## Begin", *verb_section("init", verbs.INIT, "./slipway")]
+    lines += ["", "## Get started", *verb_section("init", verbs.INIT, "./slipway")]
     for title, group in verbs.GROUPS.items():
         lines += ["", f"## {title}"]
         lines += [line for name, verb in group.items() for line in verb_section(name, verb, "./slipway ENVIRONMENT")]

@@ -11,17 +11,17 @@ set -e # with -u, old shells refuse an empty "$@"
 
 usage() {
     cat <<'TEXT'
-Usage: ./slipway toolbox COMMAND...              run a command in the project's toolbox, and start that first
-       ./slipway toolbox --stop                  stop it, with its cluster; the data stays
-       ./slipway toolbox --remove [--confirm]    remove it, with its cluster, data, backups and keys
+Usage: ./slipway toolbox COMMAND...              run a command in the project's toolbox, starting it if needed
+       ./slipway toolbox --stop                  stop the toolbox and its cluster, keeping the data
+       ./slipway toolbox --remove [--confirm]    remove the toolbox and its cluster, data, backups and keys
 
-The toolbox is a privileged container with all that Slipway needs. These variables are its settings:
+The toolbox is a privileged container with all of Slipway's dependencies. Configure it with these variables:
   SLIPWAY_TOOLBOX           yes: start it without asking; no: never use it
-  SLIPWAY_TOOLBOX_ENV       names of variables that go in, such as "AWS_ACCESS_KEY_ID KUBECONFIG"
-  SLIPWAY_TOOLBOX_FOLDERS   further folders that it sees, joined with colons
-  SLIPWAY_TOOLBOX_PORTS     further ports to publish on 127.0.0.1, such as "8085 8448"
-  SLIPWAY_TOOLBOX_ENGINE    the engine's command, such as "sudo podman"; by default docker, or else podman
-  SLIPWAY_TOOLBOX_BASE      your own image of Debian 12, such as one that knows your mirror
+  SLIPWAY_TOOLBOX_ENV       variables to pass into the toolbox, such as "AWS_ACCESS_KEY_ID KUBECONFIG"
+  SLIPWAY_TOOLBOX_FOLDERS   additional folders to mount, separated by colons
+  SLIPWAY_TOOLBOX_PORTS     additional ports to publish on 127.0.0.1, such as "8085 8448"
+  SLIPWAY_TOOLBOX_ENGINE    the container engine, such as "sudo podman" (default: docker, then podman)
+  SLIPWAY_TOOLBOX_BASE      a custom Debian 12 base image, such as one configured for your mirror
 TEXT
 }
 

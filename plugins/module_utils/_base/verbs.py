@@ -80,39 +80,56 @@ class Verb:
         return {name: self.options[name].variable or name.replace("-", "_") for name in play.options or self.options if name != play.switch}
 
 
-_CHECK = {"check": Option("", "change nothing; only show what would happen")}
-_SHOWN = {"report": Option("FILE", "write the run's report to this file"), "verbose": Option("", "show every task and its result", "v")}
-_JSON = {"json": Option("", "print a JSON document instead of text")}
-_RUN = {**_CHECK, "diff": Option("", "show the differences"), **_SHOWN}
-_SIGNER = {
-    "signer": Option("NAME", "sign with this name of the policy's keys"),
-    "key": Option("FILE", "the signer's private key; by default NAME.key beside the public key, or in ~/.slipway/keys"),
+_CHECK = {"check": Option("", "dry run: show what would happen without changing anything")}
+_SHOWN = {
+    "report": Option("FILE", "write the HTML report to this file"),
+    "verbose": Option("", "show every task and its result", "v"),
 }
-_SERVICE = {"service": Option("SERVICE", "only this service")}
-_REQUESTER = {"requester": Option("NAME", "your name in the record; by default your user name")}
-_PATIENCE = {"patience": Option("SECONDS", "wait so long for a rollout, and leave the rest to a later run", variable="release_patience")}
-_TAKE_OVER = {"take-over": Option("", "do not wait for another run that changes the environment")}
-_UNCHECKED = {"unchecked": Option("", "go on if the registry can't tell whether an image is rejected")}
+_JSON = {"json": Option("", "print JSON instead of text")}
+_RUN = {**_CHECK, "diff": Option("", "show a diff of the changes"), **_SHOWN}
+_SIGNER = {
+    "signer": Option("NAME", "the signer's name, as listed in the policy's keys"),
+    "key": Option("FILE", "the signer's private key (default: NAME.key next to the public key, or in ~/.slipway/keys)"),
+}
+_SERVICE = {"service": Option("SERVICE", "limit the command to this service")}
+_REQUESTER = {"requester": Option("NAME", "the name to record as the requester (default: your user name)")}
+_PATIENCE = {
+    "patience": Option(
+        "SECONDS",
+        "how long to wait for a rollout; a later run continues it",
+        variable="release_patience",
+    ),
+}
+_TAKE_OVER = {"take-over": Option("", "take over the deploy lock instead of waiting for another run")}
+_UNCHECKED = {"unchecked": Option("", "continue even if the registry can't be checked for rejected images")}
 _EMERGENCY = {
-    "rollout": Option("HOW", "full: give all users the new version at once, without steps and tests", choices=["full"]),
-    "no-restore-point": Option("", "release even if no restore point can be set before a migration", variable="unsaved"),
+    "rollout": Option(
+        "HOW",
+        "full: switch all traffic to the new version at once, skipping steps and tests",
+        choices=["full"],
+    ),
+    "no-restore-point": Option(
+        "",
+        "release even if a restore point can't be created before a migration",
+        variable="unsaved",
+    ),
     **_UNCHECKED,
 }
 _REPAIRS = {
-    "new-store": Option("", "begin new backups in a backup storage that is empty or was replaced"),
-    "backup-history": Option("NAME", "write backups to this backup chain from now on; new begins another one"),
+    "new-store": Option("", "start new backups in backup storage that is empty or was replaced"),
+    "backup-history": Option("NAME", "write future backups to this backup chain; `new` starts a new chain"),
     "postgres-upgrades": Option("STEP", "major: upgrade PostgreSQL to postgres_version", choices=["none", "minor", "major"]),
     "postgres-snapshot": Option("NAME", "create the missing RDS instance from this snapshot"),
 }
 _DEPLOY = {
     "service": Option("SERVICE", "build and release only this service", variable="deploy_service"),
-    "provision-if-needed": Option("", "provision only if a setting or resource has changed, as --service does"),
-    "tag": Option("NAME", "give the built images this tag, by which a promotion finds them"),
+    "provision-if-needed": Option("", "skip provisioning unless a setting or resource has changed, as --service does"),
+    "tag": Option("NAME", "tag the built images so that a promotion can find them"),
     "role": Option("ROLE,...", "run only these roles, such as ingress or image,release", variable="tags"),
-    "checkout": Option("", "release the checked-out source in an environment that gets promotions; needs a bypass"),
-    "refresh": Option("NAME,...", "read the tags of these ready-made images again"),
-    "migrate-again": Option("SERVICE,...", "run the migration of these services, also if it has completed before"),
-    "start": Option("HOW", "empty: start without the data that the backups have", choices=["empty"]),
+    "checkout": Option("", "deploy your checkout to an environment that receives promotions; requires a bypass"),
+    "refresh": Option("NAME,...", "resolve the tags of these prebuilt images again"),
+    "migrate-again": Option("SERVICE,...", "rerun the migrations of these services, even if they already completed"),
+    "start": Option("HOW", "empty: start without restoring data from the backups", choices=["empty"]),
     **_EMERGENCY,
     **_REPAIRS,
     **_REQUESTER,
@@ -121,32 +138,35 @@ _DEPLOY = {
 }
 _PLANNED = {
     **_SERVICE,
-    "provision": Option("", "after the gates, first create or update what the version needs"),
-    "save": Option("FILE", "save the plan of a run with --check", beside="check"),
+    "provision": Option("", "once the gates pass, create or update the resources that the version needs"),
+    "save": Option("FILE", "with --check: save the plan to this file", beside="check"),
     **_REQUESTER,
     **_SIGNER,
     **_PATIENCE,
 }
 _PROMOTE = {
-    "candidate": Option("TAG", "the tag of the images in the previous environment; by default VERSION, or else its candidate that runs there"),
-    "plan": Option("FILE", "carry out exactly this saved plan"),
-    "commit": Option("HASH", "for pipelines: wait for a missing build, verification or approval of this commit"),
-    "resume": Option("", "for schedules: go on with the waiting plan, and begin no other"),
-    "json": Option("", "with --check: print a JSON document instead of text", beside="check"),
+    "candidate": Option(
+        "TAG",
+        "the image tag in the previous environment (default: VERSION, or its candidate running there)",
+    ),
+    "plan": Option("FILE", "apply exactly this saved plan"),
+    "commit": Option("HASH", "for pipelines: wait until this commit is built, verified and approved"),
+    "resume": Option("", "for scheduled jobs: resume the waiting plan, and never start a new one"),
+    "json": Option("", "with --check: print JSON instead of text", beside="check"),
     **_EMERGENCY,
     **_PLANNED,
     **_RUN,
 }
 _SHIP = {
     "service": Option("SERVICE", "promote only this service"),
-    "replace": Option("", "go on although this replaces an approved plan, or commits that the checkout lacks"),
-    "wait": Option("", "also wait for approvals, and longer than ten minutes"),
+    "replace": Option("", "continue even if this replaces an approved plan, or commits missing from your checkout"),
+    "wait": Option("", "also wait for approvals, and keep waiting beyond ten minutes"),
     **_REQUESTER,
-    "check": Option("", "change nothing; only list the steps"),
+    "check": Option("", "dry run: list the steps without changing anything"),
     "verbose": _SHOWN["verbose"],
 }
 _REVISION = {
-    "revision": Option("NUMBER", "without VERSION: return to this revision instead of the previous one"),
+    "revision": Option("NUMBER", "without VERSION: roll back to this revision instead of the previous one"),
     **_UNCHECKED,
     **_TAKE_OVER,
     **_REQUESTER,
@@ -158,137 +178,162 @@ _ROLLBACK = (
 )
 _APPROVE = {
     **_SIGNER,
-    "accept": Option("NAMES", "accept the losses and breaks that the trial on a copy of the data has found"),
+    "accept": Option("NAMES", "accept the data losses and breaking changes found by the trial on a copy of the data"),
     "plan-hash": Option("HASH", "sign only if the plan still has this hash"),
-    "plan": Option("FILE", "take the plan from this file instead of the cluster"),
-    "hours": Option("PERIOD", "the approval is valid for so many hours, or a period such as 30m or 2d; by default 24"),
+    "plan": Option("FILE", "read the plan from this file instead of the cluster"),
+    "hours": Option(
+        "PERIOD",
+        "how long the approval is valid, in hours or as a period such as 30m or 2d (default: 24)",
+    ),
     **_SERVICE,
     **_RUN,
 }
-_REASON = {"reason": Option("TEXT", "the reason, which is signed")}
+_REASON = {"reason": Option("TEXT", "the reason, which is included in the signed record")}
 _REJECT = {
     **_REASON,
     **_SIGNER,
-    "service": Option("SERVICE", "with a version: only this service"),
-    "everywhere": Option("", "in all environments, instead of this one and those after it"),
-    "lift": Option("", "lift a mistaken rejection"),
+    "service": Option("SERVICE", "with a version: reject only this service's image"),
+    "everywhere": Option("", "reject in all environments, not just this one and later ones"),
+    "lift": Option("", "undo a rejection"),
     **_CHECK,
     **_SHOWN,
 }
 _BYPASS = {
     **_REASON,
     **_SIGNER,
-    "gates": Option("GATE,...", "the gates to open, such as soak,windows; by default promotion, which deploy --checkout needs"),
-    "hours": Option("PERIOD", "the bypass is valid for so many hours, or a period such as 30m; by default 1"),
+    "gates": Option(
+        "GATE,...",
+        "the gates to bypass, such as soak,windows (default: promotion, for deploy --checkout)",
+    ),
+    "hours": Option("PERIOD", "how long the bypass is valid, in hours or as a period such as 30m (default: 1)"),
     **_CHECK,
     **_SHOWN,
 }
 _WAITING = {
     "withdraw": Option("VERSION", "remove this version from the list"),
-    "service": Option("SERVICE", "with --withdraw: only this service's promotion", beside="withdraw"),
-    "file": Option("FILE", "write the list as JSON", variable="path"),
+    "service": Option("SERVICE", "with --withdraw: withdraw only this service's promotion", beside="withdraw"),
+    "file": Option("FILE", "write the list to this file as JSON", variable="path"),
     **_JSON,
     **_CHECK,
     **_SHOWN,
 }
 _VERIFY = {
     "strict": Option("", "also fail if a result is unknown"),
-    "no-rollout": Option("", "do not replace the pods", variable="rollout", means="false"),
-    "deadline": Option("SECONDS", "with GitOps: the time limit until the cluster runs the commit"),
+    "no-rollout": Option("", "skip the check that replaces the pods", variable="rollout", means="false"),
+    "deadline": Option("SECONDS", "with GitOps: how long to wait for the cluster to run the commit"),
     **_CHECK,
     **_SHOWN,
 }
 _SCAN = {
-    "services-only": Option("", "leave out the images of the platform"),
-    "image": Option("IMAGE,...", "scan these images instead of those that run"),
-    "strict": Option("", "fail if a service has a known exploited vulnerability, or its result is unknown"),
+    "services-only": Option("", "skip the platform's images"),
+    "image": Option("IMAGE,...", "scan these images instead of the running ones"),
+    "strict": Option("", "fail if a service has a known exploited vulnerability or an unknown result"),
     **_JSON,
     **_SIGNER,
     **_CHECK,
     **_SHOWN,
 }
 _AUDIT = {
-    "strict": Option("", "also fail if an item is unknown"),
-    "probes": Option("PROBE,...", "run these probes, which act on the cluster, or all"),
-    "namespaces": Option("NAME,...", "audit these namespaces instead of that of the services"),
-    "answers": Option("FOLDER", "the folder with answers.yml"),
-    "output": Option("FOLDER", "write audit.html, audit.json and audit.xml there"),
+    "strict": Option("", "also fail if an item's result is unknown"),
+    "probes": Option("PROBE,...", "run these active probes against the cluster, or `all`"),
+    "namespaces": Option("NAME,...", "audit these namespaces instead of the services' namespace"),
+    "answers": Option("FOLDER", "the folder containing answers.yml"),
+    "output": Option("FOLDER", "write audit.html, audit.json and audit.xml to this folder"),
     "kubeconfig": Option("FILE", "audit this cluster instead, without the environment's records"),
-    "context": Option("NAME", "the context in that kubeconfig"),
+    "context": Option("NAME", "the kubeconfig context to use"),
     **_JSON,
     **_CHECK,
     **_SHOWN,
 }
 _CERTIFICATES = {
-    "renew": Option("", "renew the environment's own certificates that are due"),
-    "renew-all": Option("", "renew all of its own", variable="renew", means="all"),
-    "strict": Option("", "fail on warnings, too; exit with status 2 instead of 3 if a certificate could not be checked"),
+    "renew": Option("", "renew the environment's own certificates if they are due"),
+    "renew-all": Option("", "renew all of the environment's own certificates", variable="renew", means="all"),
+    "strict": Option("", "also fail on warnings; exit with status 2 instead of 3 if a certificate can't be checked"),
     **_JSON,
     **_RUN,
 }
-_ASKED = {"confirm": Option("ENVIRONMENT", "confirm the change without a prompt, as in a script")}
+_ASKED = {"confirm": Option("ENVIRONMENT", "skip the confirmation prompt, for use in scripts")}
 _TEARDOWN = {
-    "purge": Option("", "also delete the data that it would keep", variable="slipway_purge"),
-    "no-save": Option("", "make no last backup", variable="save", means="false"),
+    "purge": Option("", "also delete the data that is kept by default", variable="slipway_purge"),
+    "no-save": Option("", "skip the final backup", variable="save", means="false"),
     **_ASKED,
     **_RUN,
 }
-_CONFIRM = {"confirm": Option("ENVIRONMENT", "confirm without a prompt; only an environment with a policy asks")}
-_PROCESS = {"process": Option("NAME", "a process or cron job of score.yaml, or web", "p")}
-_RESOURCE = {"resource": Option("NAME", "the database, if the service has several")}
+_CONFIRM = {
+    "confirm": Option("ENVIRONMENT", "skip the confirmation prompt, which appears only in environments with a policy"),
+}
+_PROCESS = {"process": Option("NAME", "a process or cron job from score.yaml, or `web`", "p")}
+_RESOURCE = {"resource": Option("NAME", "the database to use, if the service has several")}
 _ONE_OFF = {
     **_PROCESS,
-    "deadline": Option("SECONDS", "stop the pod after this time; by default 12 hours"),
-    "tools": Option("IMAGE", "take BusyBox from this image instead of that of PostgreSQL"),
+    "deadline": Option("SECONDS", "stop the pod after this time (default: 12 hours)"),
+    "tools": Option("IMAGE", "copy BusyBox from this image instead of the PostgreSQL image"),
     **_CONFIRM,
 }
 _WATCH = {
-    "no-sync": Option("", "make a release of every change; options of ansible-playbook may then follow after --"),
-    "migrate": Option("", "run a changed migration without asking first"),
+    "no-sync": Option("", "release every change instead of syncing; ansible-playbook options can follow after --"),
+    "migrate": Option("", "run a changed migration without asking for confirmation"),
     "tools": _ONE_OFF["tools"],
 }
 _LOGS = {
-    "follow": Option("", "go on with new lines, also those of new pods", "f"),
-    "since": Option("AGE", "all lines since 30m, 2h, 7d or a time, also those of pods that are gone", "s"),
-    "lines": Option("NUMBER", "only the last lines; 100 without --since", "n"),
-    "process": Option("NAME", "only this process or cron job of score.yaml, or web, or migrate", "p"),
-    "pod": Option("NAME", "only this pod, also if it is gone"),
+    "follow": Option("", "stream new lines, including those from new pods", "f"),
+    "since": Option("AGE", "show all lines since 30m, 2h, 7d or a timestamp, including those from deleted pods", "s"),
+    "lines": Option("NUMBER", "the number of recent lines to show (default: 100 without --since)", "n"),
+    "process": Option("NAME", "show only this process or cron job from score.yaml, or `web` or `migrate`", "p"),
+    "pod": Option("NAME", "show only this pod, even if it was deleted"),
 }
-_STATUS = {"strict": Option("", "fail unless all services are healthy and run the intended version"), "parts": Option("", "list the parts of each role")}
+_STATUS = {
+    "strict": Option("", "fail unless all services are healthy and run the intended version"),
+    "parts": Option("", "list the components of each role"),
+}
 _DUMP = {
-    "file": Option("FILE", "write this file instead of standard output"),
-    "format": Option("FORMAT", "custom or plain"),
+    "file": Option("FILE", "write to this file instead of standard output"),
+    "format": Option("FORMAT", "the dump format: custom or plain"),
     **_RESOURCE,
 }
-_FILE = {"file": Option("FILE", "read this file instead of standard input")}
-_PART = {"resource": Option("NAME", "only this resource of score.yaml")}
-_STORE = {"key": Option("FILE", "your private key for the backups"), "history": Option("NAME", "read an earlier backup chain")}
-_BACKUP = {"point": Option("NAME", "name of the restore point; by default from the time"), **_PART, **_CHECK}
+_FILE = {"file": Option("FILE", "read from this file instead of standard input")}
+_PART = {"resource": Option("NAME", "limit the command to this resource from score.yaml")}
+_STORE = {
+    "key": Option("FILE", "your private key for the backups"),
+    "history": Option("NAME", "read from an earlier backup chain"),
+}
+_BACKUP = {
+    "point": Option("NAME", "the name of the restore point (default: based on the current time)"),
+    **_PART,
+    **_CHECK,
+}
 _RESTORE = {
-    "to": Option("MOMENT", "a time with its zone, an age such as 15m, a restore point, a kept copy, or latest"),
+    "to": Option(
+        "MOMENT",
+        "a timestamp with a time zone, an age such as 15m, a restore point, a kept copy, or `latest`",
+    ),
     "all": Option("", "rebuild the whole environment instead of one service"),
-    "keep-version": Option("", "restore only the data, and not the version that served then"),
-    "damaged": Option("", "accept a copy in which the check finds damage"),
+    "keep-version": Option("", "restore only the data, not the version that was running at the time"),
+    "damaged": Option("", "accept the restored data even if the check finds damage"),
     **_PART,
     **_STORE,
     **_ASKED,
     **_CHECK,
 }
 _RESTORE_ALL = [name for name in _RESTORE if name not in ("resource", "keep-version")]
-_CLONE = {"from": Option("ENVIRONMENT", "the environment whose data is copied"), **_PART, **_ASKED, **_CHECK}
-_DRILL = {"key": _STORE["key"], "deadline": Option("SECONDS", "the time limit for restoring")}
-_DRILL |= {"service": Option("SERVICE", "with a version: the plan of this service")}
-_SLEEP = {"deadline": Option("SECONDS", "wait so long for running jobs"), "scheduled": Option("", "follow the hours of the inventory instead"), **_RUN}
+_CLONE = {"from": Option("ENVIRONMENT", "the environment to copy data from"), **_PART, **_ASKED, **_CHECK}
+_DRILL = {"key": _STORE["key"], "deadline": Option("SECONDS", "the time limit for the restore")}
+_DRILL |= {"service": Option("SERVICE", "with a version: use this service's plan")}
+_SLEEP = {
+    "deadline": Option("SECONDS", "how long to wait for running jobs"),
+    "scheduled": Option("", "sleep or wake according to the schedule in the inventory"),
+    **_RUN,
+}
 _REPOSITORY = {
-    "owner": Option("NAME", "the organization or group of the repository that the pipeline's role trusts"),
+    "owner": Option("NAME", "the organization or group that owns the repository trusted by the pipeline's role"),
     "repository": Option("NAME", "the name of that repository"),
-    "owner-id": Option("NUMBER", "GitHub's number of the owner"),
-    "repository-id": Option("NUMBER", "GitHub's number of the repository"),
+    "owner-id": Option("NUMBER", "the owner's numeric ID on GitHub"),
+    "repository-id": Option("NUMBER", "the repository's numeric ID on GitHub"),
     **_RUN,
 }
 _UPGRADE = {
     "commit": Option("HASH", "the commit or release tag of the installed Slipway"),
-    "downgrade": Option("", "go back to the installed Slipway if the project has a newer one"),
+    "downgrade": Option("", "downgrade the project if it uses a newer Slipway than the installed one"),
     **_REPOSITORY,
 }
 SECRET = {"list": "[SERVICE]", "set": "[SERVICE] NAME", "unset": "[SERVICE] NAME", "import": "[SERVICE]"}
@@ -300,127 +345,194 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
         "deploy": Verb("", "create or update the environment, and release the services", _DEPLOY, ["deploy", "deploy --check --diff"], [Play("site")], most=0),
         "watch": Verb(
             "[SERVICE]",
-            "deploy, and then sync or release each saved change, until Ctrl-C",
+            "deploy, then sync or release every saved change until you press Ctrl-C",
             _WATCH,
             ["watch", "watch {service}", "watch --no-sync"],
             rest=True,
         ),
         "ship": Verb(
             "VERSION",
-            "take the checked-out commit through the environments before this one, and through every gate",
+            "promote the current commit through every environment and gate up to this one",
             _SHIP,
             ["ship v1.4.0", "ship v1.4.0 --check", "ship v1.4.0 --service {service} --wait"],
         ),
         "promote": Verb(
             "VERSION",
-            "bring a version from the previous environment, if the gates allow it",
+            "promote a version from the previous environment, if the gates pass",
             _PROMOTE,
             ["promote v1.4.0", "promote v1.4.0 --candidate v1.4.0-rc.1 --service {service} --check"],
             [Play("promote", "version", needs=["version|plan"])],
         ),
-        "waiting": Verb("", "list the promotions that wait", _WAITING, ["waiting", "waiting --withdraw v1.4.0"], [Play("waiting")], most=0),
+        "waiting": Verb(
+            "",
+            "list waiting promotions",
+            _WAITING,
+            ["waiting", "waiting --withdraw v1.4.0"],
+            [Play("waiting")],
+            most=0,
+        ),
         "rollout": Verb(
             "[pause|resume|abort|full]",
-            "go on with a canary or blue/green rollout, or steer it",
+            "continue or control a canary or blue/green rollout",
             _SERVICE | _REQUESTER | _PATIENCE | _RUN,
             ["rollout", "rollout abort --service {service}"],
             [Play("rollout", "rollout")],
             choices=["pause", "resume", "abort", "full"],
         ),
-        "rollback": Verb("[VERSION]", "return to the previous release, or to a promoted version", _RETURN, ["rollback", "rollback v1.3.0"], _ROLLBACK),
+        "rollback": Verb(
+            "[VERSION]",
+            "roll back to the previous release or a promoted version",
+            _RETURN,
+            ["rollback", "rollback v1.3.0"],
+            _ROLLBACK,
+        ),
     },
     "Sign": {
         "approve": Verb(
             "VERSION",
-            "show the plan that waits, and approve it",
+            "show a waiting plan and approve it",
             _APPROVE,
             ["approve v1.4.0 --signer alice", "approve v1.4.0 --check"],
             [Play("approve", "version", needs=["version|plan"])],
         ),
         "reject": Verb(
             "VERSION|IMAGE",
-            "refuse an image from now on, or those that are new in a version",
+            "block an image, or all images that a version introduced",
             _REJECT,
             ["reject v1.4.0 --reason 'loses orders' --signer alice", f"reject {_IMAGE} --reason 'loses orders' --signer alice"],
             [Play("reject", "image", needs=["image", "reason"])],
         ),
         "bypass": Verb(
             "IMAGE...",
-            "open gates for these images in an emergency",
+            "bypass gates for these images in an emergency",
             _BYPASS,
             [f"bypass {_IMAGE} --gates soak --reason 'orders are lost' --signer alice"],
             [Play("bypass", "images", needs=["images", "reason"])],
             most=1000,
         ),
-        "key": Verb("NAME", "make the key pair of a person or a pipeline", {}, ["key alice"]),
+        "key": Verb("NAME", "generate a key pair for a person or pipeline", {}, ["key alice"]),
     },
-    "Look": {
+    "Inspect": {
         "status": Verb("", "show the version and health of each service", _STATUS | _JSON | _SHOWN, ["status"], [Play("status")], most=0),
-        "logs": Verb("[SERVICE]", "show the logs of a service, or of all", _LOGS, ["logs {service} --follow", "logs {service} --process worker --since 2h"]),
+        "logs": Verb(
+            "[SERVICE]",
+            "show the logs of one service or all services",
+            _LOGS,
+            ["logs {service} --follow", "logs {service} --process worker --since 2h"],
+        ),
         "open": Verb(
             "[SERVICE]",
-            f"print the address of a service or of `{MONITORING}`, and open it in a browser",
-            {"password": Option("", f"print the password of the web UI of `{MONITORING}` instead")},
+            f"print the URL of a service or `{MONITORING}`, and open it in a browser",
+            {"password": Option("", f"print the password for the `{MONITORING}` web UI instead")},
             ["open {service}", f"open {MONITORING} --password"],
         ),
         "costs": Verb(
             "",
-            "show what each service requests, uses and costs",
-            {"days": Option("DAYS", "look so far back; by default 7"), **_JSON, **_SHOWN},
+            "show each service's resource requests, usage and cost",
+            {"days": Option("DAYS", "the number of days to cover (default: 7)"), **_JSON, **_SHOWN},
             ["costs --days 30"],
             [Play("costs")],
             most=0,
         ),
     },
     "Check": {
-        "verify": Verb("[SERVICE]", "collect evidence that the services work", _VERIFY, ["verify {service} --no-rollout"], [Play("verify", "service")]),
+        "verify": Verb(
+            "[SERVICE]",
+            "check that the services work, and record the results",
+            _VERIFY,
+            ["verify {service} --no-rollout"],
+            [Play("verify", "service")],
+        ),
         "scan": Verb("", "scan the images for known vulnerabilities", _SCAN, ["scan --services-only"], [Play("scan")], most=0),
         "audit": Verb("", "run the production readiness checks", _AUDIT, ["audit"], [Play("audit")], most=0),
-        "certificates": Verb("", "list the certificates, or renew them", _CERTIFICATES, ["certificates --renew"], [Play("certificates")], most=0),
+        "certificates": Verb(
+            "",
+            "list or renew certificates",
+            _CERTIFICATES,
+            ["certificates --renew"],
+            [Play("certificates")],
+            most=0,
+        ),
         "drill": Verb(
             "[VERSION]",
-            "prove the backups by restoring them, and try a waiting version there",
+            "test the backups by restoring them, and try a waiting version on the copy",
             _DRILL,
             ["drill", "drill v1.4.0"],
             [Play("drill", "version")],
         ),
     },
-    "Work in a service": {
-        "shell": Verb("[SERVICE]", "open a shell in a new pod of the release", _ONE_OFF, ["shell {service}"]),
-        "run": Verb("[SERVICE] -- COMMAND...", "run a command in a new pod of the release", _ONE_OFF, ["run {service} -- python manage.py check"], rest=True),
-        "restart": Verb("[SERVICE]", "replace the pods of a service with a rolling update", _PROCESS, ["restart {service}"]),
-        "psql": Verb(
-            "[SERVICE] [ARGUMENT...]", "open psql as the service's role", _RESOURCE | _CONFIRM, ["psql {service} -c 'select 1'"], rest=True, foreign=True
+    "Run commands": {
+        "shell": Verb(
+            "[SERVICE]",
+            "open a shell in a one-off pod of the current release",
+            _ONE_OFF,
+            ["shell {service}"],
         ),
-        "kubectl": Verb("ARGUMENT...", "run kubectl in the namespace of the services", _CONFIRM, ["kubectl get pods"], most=0, rest=True, foreign=True),
+        "run": Verb(
+            "[SERVICE] -- COMMAND...",
+            "run a command in a one-off pod of the current release",
+            _ONE_OFF,
+            ["run {service} -- python manage.py check"],
+            rest=True,
+        ),
+        "restart": Verb("[SERVICE]", "restart a service's pods with a rolling update", _PROCESS, ["restart {service}"]),
+        "psql": Verb(
+            "[SERVICE] [ARGUMENT...]",
+            "open psql as the service's database user",
+            _RESOURCE | _CONFIRM,
+            ["psql {service} -c 'select 1'"],
+            rest=True,
+            foreign=True,
+        ),
+        "kubectl": Verb(
+            "ARGUMENT...",
+            "run kubectl in the services' namespace",
+            _CONFIRM,
+            ["kubectl get pods"],
+            most=0,
+            rest=True,
+            foreign=True,
+        ),
     },
     "Secrets": {
         "secret": Verb(
             "list|set|unset|import ...",
-            "list your own secrets, set or unset one, or import a dotenv file",
+            "list, set or unset your own secrets, or import a dotenv file",
             _FILE | _CONFIRM | _CHECK,
             [f"secret {each}" for each in ("set {service} API_KEY", "list", "unset {service} API_KEY", "import {service} --file .env")],
             most=3,
             choices=list(SECRET),
         ),
-        "rotate": Verb("[SERVICE]", "replace the database passwords without a failed request", _RUN, ["rotate {service}"], [Play("rotate", "service")]),
+        "rotate": Verb(
+            "[SERVICE]",
+            "rotate the database passwords without dropping requests",
+            _RUN,
+            ["rotate {service}"],
+            [Play("rotate", "service")],
+        ),
     },
     "Data": {
-        "dump": Verb("[SERVICE]", "write a dump of the service's database", _DUMP, ["dump {service} --file {service}.dump"]),
+        "dump": Verb("[SERVICE]", "dump the service's database", _DUMP, ["dump {service} --file {service}.dump"]),
         "load": Verb(
             "[SERVICE]", "replace the service's data with a dump", _FILE | _RESOURCE | _CONFIRM, ["load {service} --file old.dump", "load {service} < old.sql"]
         ),
-        "backup": Verb("[SERVICE]", "save the data of a service now, or of all", _BACKUP, ["backup --point before-import"], [Play("backup", "service")]),
+        "backup": Verb(
+            "[SERVICE]",
+            "back up one service or all services now",
+            _BACKUP,
+            ["backup --point before-import"],
+            [Play("backup", "service")],
+        ),
         "points": Verb(
             "[SERVICE]",
-            "list the restore points to which data can return",
+            "list the available restore points",
             _PART | _STORE | _JSON,
             ["points {service}"],
             [Play("backup", "service", {"list": "true"})],
         ),
         "restore": Verb(
             "[SERVICE]",
-            "return the service's data and version to a moment",
+            "restore the service's data and version to a point in time",
             _RESTORE,
             ["restore {service} --to 15m", "restore {service} --to 2026-12-01T10:00Z"],
             [
@@ -430,17 +542,23 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
         ),
         "clone": Verb(
             "[SERVICE]",
-            "replace the data with that of another environment",
+            "replace the data with a copy from another environment",
             _CLONE,
             ["clone {service} --from prod"],
             [Play("clone", "service", needs=["from"])],
         ),
     },
     "Environment": {
-        "add-prod": Verb("", "add local-stage and local-prod to the embedded cluster of local", {}, ["add-prod"], most=0),
+        "add-prod": Verb(
+            "",
+            "add local-stage and local-prod environments to local's embedded cluster",
+            {},
+            ["add-prod"],
+            most=0,
+        ),
         "add-aws": Verb(
             "",
-            "add dev, stage and prod on AWS, and pipelines, to a project that has only local",
+            "add dev, stage and prod environments on AWS, and pipelines, to a local-only project",
             _REPOSITORY,
             ["add-aws --owner acme --repository shop"],
             [Play("add_aws")],
@@ -448,33 +566,39 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
         ),
         "upgrade": Verb(
             "",
-            "replace the project's outdated pipelines, scripts, policies and pins",
+            "update the project's generated pipelines, scripts, policies and version pins",
             _UPGRADE,
             ["upgrade --check --diff", "upgrade --commit v0.1.0"],
             [Play("upgrade")],
             most=0,
         ),
         "sleep": Verb("", "stop the services, their jobs and their databases", _SLEEP, ["sleep"], [Play("sleep")], most=0),
-        "wake": Verb("", "start them again", _RUN, ["wake"], [Play("wake")], most=0),
+        "wake": Verb("", "wake a sleeping environment", _RUN, ["wake"], [Play("wake")], most=0),
         "teardown": Verb("", "remove the environment", _TEARDOWN, ["teardown --check"], [Play("teardown")], most=0),
     },
 }
 VERBS: Mapping[str, Verb] = {name: verb for group in GROUPS.values() for name, verb in group.items()}
 INIT = Verb(
     "FOLDER",
-    "write score.yaml from source, a Dockerfile, a chart or manifests, or files for Compose, Fly, Kamal or Heroku",
+    "generate score.yaml from source code, a Dockerfile, a chart, manifests, or Compose, Fly, Kamal or Heroku files",
     {
-        "name": Option("NAME", "the service's name, or the prefix of several; by default that of the folder"),
-        "file": Option("FILE,...", "read these compose files, or this one of Fly or Kamal", "f"),
-        "dockerfile": Option("FILE", "build with this file, or with `none`; SERVICE=FILE,... for several"),
-        "stage": Option("NAME", "build this stage of the Dockerfile; SERVICE=NAME,... for several"),
-        "manifests": Option("PATH", "keep this chart, overlay or manifests; `none` reads the other files"),
-        "values": Option("FILE,...", "the chart's values for production; `none` takes only its own"),
-        "image": Option("REPOSITORY", "the image that the folder builds, if the manifests run several"),
-        "main": Option("NAME", "the Deployment that gets the requests"),
-        "profile": Option("NAME,...", "also take the services of these profiles"),
-        "keep": Option("NAME,...", "run these services of the compose file, or workloads of --manifests, as published"),
-        "skip": Option("NAME,...", "leave out these services or workloads"),
+        "name": Option("NAME", "the service name, or a prefix for several services (default: the folder name)"),
+        "file": Option("FILE,...", "read these Compose files, or this Fly or Kamal file", "f"),
+        "dockerfile": Option(
+            "FILE",
+            "the Dockerfile to build with, or `none`; use SERVICE=FILE,... for several services",
+        ),
+        "stage": Option("NAME", "the Dockerfile stage to build; use SERVICE=NAME,... for several services"),
+        "manifests": Option(
+            "PATH",
+            "keep this chart, overlay or set of manifests; `none` reads the other files instead",
+        ),
+        "values": Option("FILE,...", "the chart's production values files; `none` uses only its defaults"),
+        "image": Option("REPOSITORY", "the image built from this folder, if the manifests use several images"),
+        "main": Option("NAME", "the Deployment that receives requests"),
+        "profile": Option("NAME,...", "also include the services in these Compose profiles"),
+        "keep": Option("NAME,...", "keep these Compose services or --manifests workloads, using their published images"),
+        "skip": Option("NAME,...", "skip these services or workloads"),
         **_CHECK,
     },
     ["init services/shop", "init ../shop --file compose.yaml,compose.prod.yaml --check"],

@@ -191,12 +191,14 @@ def _help(environments: Collection[str], shown: str) -> str:
     verbs = [line for title, group in GROUPS.items() for line in ("", f"{title}:", *(rows[name] for name in group))]
     lacks_prod = shown == "local" and _PROMOTED[shown] not in environments
     examples = [_examples(name, shown)[0] for name in _EXAMPLES if name != "add-prod" or lacks_prod]
-    notes = ["A single service need not be named. Where an environment has a policy, a change of data asks first, and is recorded."]
+    notes = ["You can omit SERVICE if the environment has only one."]
+    notes += ["In an environment with a policy, data changes require confirmation and are recorded."]
     head = ["Usage: ./slipway ENVIRONMENT VERB ...", "", f"Environments: {', '.join(sorted(environments))}"]
-    head += ["", "Begin, without an environment:", *_table([(f"./slipway init {INIT.usage}", INIT.help)])]
-    notes += [f"Options of a verb: ./slipway {shown} logs --help", 'Completion with the Tab key: eval "$(./slipway completion bash)", or zsh']
-    notes += ["Any command in a container that has all that Slipway needs: ./slipway toolbox --help"]
-    notes += ["The installed version: ./slipway --version"]
+    head += ["", "Get started (no environment needed):", *_table([(f"./slipway init {INIT.usage}", INIT.help)])]
+    notes += [f"Show a verb's options: ./slipway {shown} logs --help"]
+    notes += ['Enable tab completion: eval "$(./slipway completion bash)", or zsh']
+    notes += ["Run a command in a container with Slipway's dependencies: ./slipway toolbox --help"]
+    notes += ["Show the installed version: ./slipway --version"]
     return "\n".join([*head, *verbs, "", "Examples:", *examples, "", *notes])
 
 
