@@ -597,7 +597,7 @@ INIT = Verb(
         "image": Option("REPOSITORY", "the image built from this folder, if the manifests use several images"),
         "main": Option("NAME", "the Deployment that receives requests"),
         "profile": Option("NAME,...", "also include the services in these Compose profiles"),
-        "keep": Option("NAME,...", "keep these Compose services or --manifests workloads, using their published images"),
+        "keep": Option("NAME,...", "run these Compose services or --manifests workloads from their published images"),
         "skip": Option("NAME,...", "skip these services or workloads"),
         **_CHECK,
     },
