@@ -48,22 +48,22 @@ TABLE_BEGINS = "<!-- `make docs` writes the rest from each `__init__.py`. -->\n"
 LIMITS = CHECKOUT / "docs/reference/limits.md"
 LIMITS_BEGIN = "<!-- `make docs` writes the rest from `_base/limits.py`. -->\n"
 WAIVERS = """\
-If going on could give a wrong result, lose data or expose something, Slipway stops before it changes anything. The
-message says how to remove the danger. If you may accept it instead, the message also prints the line to write:
+If continuing could cause a wrong result, data loss or exposure, Slipway stops before it changes anything. The message
+explains how to remove the risk. If you can accept the risk instead, the message also shows the line to add:
 
 ```yaml
 slipway_waivers:
   renamed_without_data: [shop]
 ```
 
-Each key is a kind of danger, and its list names the services, environments or other things for which you accept it.
-There are no wildcards, and no switch for all. `slipway_waivers` is an ordinary variable, so it also holds for a role
-or a module in your own playbook.
+Each key is a kind of risk, and its value lists the services, environments or other subjects for which you accept it.
+There are no wildcards, and no way to waive everything. `slipway_waivers` is an ordinary variable, so it also applies
+to roles and modules in your own playbooks.
 
-Write the keys that are listed per service into its `score.yaml`, under `metadata.slipway.waivers`. They then hold in
-each environment. `slipway_waivers` takes them, too, as `SERVICE/NAME`.
+Put per-service waivers in the service's `score.yaml`, under `metadata.slipway.waivers`, where they apply to every
+environment. You can also list them in `slipway_waivers` as `SERVICE/NAME`.
 
-A rollback, a restore and a rebuild only warn of the dangers in a service's files.
+Rollbacks, restores and rebuilds only warn about risks in a service's files.
 """
 HEADLINE = ("image_promote", "certificate_expiry_info")
 SUBJECTS = {
@@ -185,7 +185,7 @@ def waivers_page() -> str:
 
 def inventory_page() -> str:
     catalogue = variables.Catalogue.of(CHECKOUT)
-    lines = ["# Variables of an inventory", "", "Each run [checks them](limits.md#checks-of-the-inventory) first."]
+    lines = ["# Variables of an inventory", "", "Each run [checks them](limits.md#inventory-checks) first."]
     for role in ("", *dict.fromkeys(catalogue.roles.values())):
         options = {name: variable_row(name, catalogue.option(name)) for name in sorted(catalogue.names) if catalogue.roles.get(name, "") == role}
         derived = ", ".join(f"`{name}`" for name in sorted(catalogue.derived) if catalogue.roles[name] == role)
