@@ -19,15 +19,13 @@ import signal
 import sys
 import time
 from collections.abc import Sequence
-from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
 
-from tiers import changes, costs, machine, schedule, shards, suites
-from tiers.runner import Runner, first_cluster
+from tiers import changes, costs, machine, process, schedule, shards, suites
 from tiers.schedule import Outcome
 from tiers.selection import Selection
 from tiers.suites import CHECKOUT, Suite
@@ -114,16 +112,9 @@ def show_plan(planned: Sequence[Suite]) -> None:
     print(f"The plan costs {total - fresh} processor s, and {total} with empty caches.")
 
 
-def run(planned: Sequence[Suite], seconds: float, record: schedule.Record) -> list[Outcome]:
-    outcomes = []
-    with closing(Runner(CHECKOUT, STATE, busy_seconds)) as runner:
-        if ahead := first_cluster(planned):
-            runner.start_ahead(ahead)
-        for outcome in schedule.run(planned, schedule.Machine(runner.run, time.monotonic, runner.busy), seconds):
-            record.keep(outcome)
-            outcomes.append(outcome)
-            print(f"=== {line(outcome)}", flush=True)
-    return outcomes
+def start(suite: Suite, command: str, seconds: float) -> tuple[int | None, str]:
+    print(f"\n=== {suite.name}:", *(f"{name}={value}" for name, value in suite.env.items()), command, flush=True)
+    return process.run(command, CHECKOUT, suite.env, STATE / f"{suite.name}{'' if command == suite.command else '.cleanup'}.log", seconds)
 
 
 def row(name: str, outcomes: Sequence[Outcome]) -> str:
@@ -194,7 +185,12 @@ def main(given: argparse.Namespace) -> int:
     if given.list:
         print(*map(line, left_out), sep="\n")
         return 0
-    outcomes = run(planned, seconds, record) + left_out
+    outcomes = []
+    for outcome in schedule.run(planned, schedule.Machine(start, time.monotonic, busy_seconds), seconds):
+        record.keep(outcome)
+        outcomes.append(outcome)
+        print(f"=== {line(outcome)}", flush=True)
+    outcomes += left_out
     return summarize([as_required(outcome) for outcome in outcomes] if given.shard else outcomes)
 
 

@@ -14,58 +14,31 @@ from contextlib import suppress
 from pathlib import Path
 
 GRACE = 30.0  # seconds for an interrupted command to remove what it made
-_NICENESS = 10
 # With these, a make inside a suite would take the ARGS of the make that started this program.
 _OF_MAKE = ("ARGS", "MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "MFLAGS")
 
 
 def run(command: str, folder: Path, env: Mapping[str, str], log: Path, seconds: float, grace: float = GRACE) -> tuple[int | None, str]:
     """Return a shell command's exit status, or None if it was stopped, and its output."""
-    return Command(command, folder, env, log).follow(seconds, grace)
-
-
-class Command:
-    """A shell command that starts at once. Its output waits in ``log`` until ``follow`` shows it."""
-
-    def __init__(self, command: str, folder: Path, env: Mapping[str, str], log: Path) -> None:
-        environ = {name: value for name, value in os.environ.items() if name not in _OF_MAKE}
-        environ |= {"PYTHONUNBUFFERED": "1", **env}
-        log.parent.mkdir(parents=True, exist_ok=True)
-        self._log = log
-        # A file and no pipe: a server that outlives the command would keep a pipe open.
-        with log.open("wb") as output:
-            self._process = subprocess.Popen(
-                ["bash", "-c", command],
-                cwd=folder,
-                env=environ,
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=output,
-                start_new_session=True,
-            )
-
-    def give_way(self) -> None:
-        """Lower the command's priority. With autogroups, Linux weighs sessions before processes: see sched(7)."""
-        with suppress(OSError):  # it has ended, or its priority is already lower
-            os.setpriority(os.PRIO_PGRP, self._process.pid, _NICENESS)
-        with suppress(OSError):
-            Path(f"/proc/{self._process.pid}/autogroup").write_text(str(_NICENESS))
-
-    def follow(self, seconds: float, grace: float = GRACE) -> tuple[int | None, str]:
-        """Show the output from its beginning, and return the same as ``run``."""
-        deadline = time.monotonic() + seconds
-        with self._log.open(errors="replace") as unread:
-            try:
-                while self._process.poll() is None and time.monotonic() < deadline:
-                    time.sleep(0.1)
-                    sys.stdout.write(unread.read())
-                    sys.stdout.flush()
-            finally:
-                status = self._process.poll()
-                if status is None:
-                    _stop(self._process, grace)
-            sys.stdout.write(unread.read())
-        return status, self._log.read_text(errors="replace")
+    deadline = time.monotonic() + seconds
+    environ = {name: value for name, value in os.environ.items() if name not in _OF_MAKE} | {"PYTHONUNBUFFERED": "1", **env}
+    log.parent.mkdir(parents=True, exist_ok=True)
+    # A file and no pipe: a server that outlives the command would keep a pipe open.
+    with log.open("wb") as output, log.open(errors="replace") as unread:
+        process = subprocess.Popen(
+            ["bash", "-c", command], cwd=folder, env=environ, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
+        )
+        try:
+            while process.poll() is None and time.monotonic() < deadline:
+                time.sleep(0.1)
+                sys.stdout.write(unread.read())
+                sys.stdout.flush()
+        finally:
+            status = process.poll()
+            if status is None:
+                _stop(process, grace)
+        sys.stdout.write(unread.read())
+    return status, log.read_text(errors="replace")
 
 
 def _stop(process: subprocess.Popen[bytes], grace: float) -> None:

@@ -11,8 +11,6 @@ import runpy
 import subprocess
 import sys
 import time
-from contextlib import closing
-from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
 
@@ -20,7 +18,7 @@ import pytest
 import yaml
 from support import go, slow
 from support.playbooks import ansible_playbook
-from tiers import changes, costs, process, results, runner, schedule, suites
+from tiers import changes, costs, process, results, schedule, suites
 from tiers.selection import Selection
 
 ROLES = ["db", "db_aws", "web", "cache", "queue"]
@@ -448,40 +446,6 @@ def test_a_command_gets_its_variables_but_not_those_of_make(tmp_path, monkeypatc
     monkeypatch.setenv("ARGS", "--again")
     assert process.run('echo "$ARGS$OWN" >&2; exit 3', tmp_path, {"OWN": "a"}, tmp_path / "log", 60) == (3, "a\n")
     assert capsys.readouterr().out == "a\n"
-
-
-# --- the cluster's head start
-
-
-def test_only_a_suite_that_is_never_left_out_starts_ahead():
-    for chance in map(random.Random, SEEDS):
-        planned = [suites.Suite(str(number), "run", 1, quick=chance.random() < 0.8) for number in range(4)]
-        planned = [replace(suite, needs_cluster=chance.random() < 0.4) for suite in planned]
-        first = next((number for number, suite in enumerate(planned) if suite.needs_cluster), 0)
-        may_start = first and all(suite.quick for suite in planned[: first + 1])
-        assert runner.first_cluster(planned) is (planned[first] if may_start else None)
-
-
-def test_the_steps_before_a_cluster_run_beside_it_and_give_way(tmp_path, capsys):
-    os.mkfifo(tmp_path / "meeting")
-    unit = suites.Suite("unit", "cat meeting; until [ $(nice) -ge 10 ]; do sleep 0.01; done", 1, quick=True)
-    cluster = suites.Suite("cluster", "echo met >meeting; echo own; exit 3", 1, quick=True, cleanup="echo removed")
-    machine_busy = iter([0, 1000])
-    with closing(runner.Runner(tmp_path, tmp_path, lambda: next(machine_busy, 1000))) as started:
-        started.start_ahead(cluster)
-        machine = schedule.Machine(started.run, time.monotonic, started.busy)
-        first, second = schedule.run([unit, cluster], machine, schedule.RESERVE + 60)
-    assert (first.failed, second.failed) == ([], ["ended with status 3"])
-    assert (first.busy < 100, first.busy + second.busy) == (True, pytest.approx(1000, abs=0.1))
-    assert re.findall(r"^\w+$", capsys.readouterr().out, re.MULTILINE) == ["met", "own", "removed"]
-
-
-def test_an_interruption_stops_and_removes_the_cluster_that_started_ahead(tmp_path):
-    os.mkfifo(tmp_path / "pid")
-    with closing(runner.Runner(tmp_path, tmp_path, float)) as started:
-        started.start_ahead(suites.Suite("cluster", "exec sh -c 'echo $$ >pid; exec sleep 600'", 1, cleanup=">removed"))
-        pid = (tmp_path / "pid").read_text().strip()
-    assert (has_ended(pid), (tmp_path / "removed").exists()) == (True, True)
 
 
 # --- results
