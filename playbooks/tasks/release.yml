@@ -34,7 +34,7 @@
         # Nothing may keep a rollback waiting.
         release_backups: >-
           {{ lookup('slipway.platform.backup_environment')
-             if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
+          if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
         release_migrate_again: "{{ slipway.migrate_again }}"
         release_migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
         release_psql: "{{ slipway.psql }}"

@@ -17,7 +17,7 @@
 
 - name: Find the settings that still name the lost region
   ansible.builtin.set_fact:
-    __in_lost_region: >-
+    __left_behind: >-
       {%- set names = [] -%}
       {%- for name in query('ansible.builtin.varnames', '^(aws|eks|registry|ingress|postgres|secrets|observability|promotion|certificates|slipway)_')
             if lookup('ansible.builtin.vars', name, default='') | string is search(__lost_region) -%}
@@ -33,15 +33,15 @@
       in the inventory, and leave out -e aws_region and -e eks_zones
     quiet: true
   vars:
-    __needed: "{{ __in_lost_region | reject('match', 'slipway_|certificates_|promotion_(?!to$)') | list }}"
+    __needed: "{{ __left_behind | reject('match', 'slipway_|certificates_|promotion_(?!to$)') | list }}"
 
 - name: Show the settings that later runs and the services will miss
   ansible.builtin.debug:
-    msg: "A failover does not use these settings, but they name the lost region: {{ __in_lost_region | join(', ') }}"
-  when: __in_lost_region | length > 0
+    msg: "A failover does not use these settings, but they name the lost region: {{ __left_behind | join(', ') }}"
+  when: __left_behind | length > 0
 
 # A release looks for rejections there. The copies in the second registry have those that were promoted with them.
 - name: Leave out the registry from which promotions copy
   ansible.builtin.set_fact:
     promotion_from: ""
-  when: "'promotion_from' in __in_lost_region"
+  when: "'promotion_from' in __left_behind"

@@ -103,16 +103,8 @@ _PATIENCE = {
 _TAKE_OVER = {"take-over": Option("", "take over the deploy lock instead of waiting for another run")}
 _UNCHECKED = {"unchecked": Option("", "continue even if the registry can't be checked for rejected images")}
 _EMERGENCY = {
-    "rollout": Option(
-        "HOW",
-        "full: switch all traffic to the new version at once, skipping steps and tests",
-        choices=["full"],
-    ),
-    "no-restore-point": Option(
-        "",
-        "release even if a restore point can't be created before a migration",
-        variable="unsaved",
-    ),
+    "rollout": Option("HOW", "full: switch all traffic at once, skipping steps and tests", choices=["full"]),
+    "no-restore-point": Option("", "release even if no restore point can be made for a migration", variable="unsaved"),
     **_UNCHECKED,
 }
 _REPAIRS = {
