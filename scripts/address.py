@@ -58,7 +58,7 @@ def rewritten(text: str, old: Address, new: Address) -> str:
         clones[0]: clones[1],
         old.repository: new.repository,
     }
-    # One pass, longest first: the addresses are prefixes of each other.
+    # Replace the longest address first, and all in a single pass, since they are prefixes of each other.
     longest_first = sorted(replacements, key=len, reverse=True)
     pattern = "|".join(re.escape(each) + ("" if each.endswith("/") else END) for each in longest_first)
     return re.sub(pattern, lambda found: replacements[found[0]], text)

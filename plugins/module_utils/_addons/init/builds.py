@@ -231,7 +231,8 @@ def _stage(subject: _Subject, file: str, own: str | None = None, is_shared: bool
     stages = [each for each in rivals if each in targets] or _possible_stages(parsed, rivals, own)
     is_sure = not preferred.is_for_development(stages[0])
     stage = subject.choose("stage", f"nothing shows which stage of {file} is that of production", stages, is_sure)
-    if stage != (unasked := own or last) and unasked:
+    unasked = own or last
+    if unasked and stage != unasked:
         option = f"--stage {subject.value('stage', unasked)}"
         subject.project.pass_over([f"the stage {unasked} of {file}"], "is not built", option, matters=False)
     return "" if stage == last else stage

@@ -234,13 +234,17 @@ def _values_files(folder: Folder, chart: str) -> dict[str, bool]:
     is_likely = {}
     for file in _other_settings(folder, chart):
         path = posixpath.relpath(file, chart)
-        has_the_name = "values" in path.lower() or bool(environment(path))
+        says_values = "values" in path.lower()
+        has_the_name = says_values or bool(environment(path))
         keys = below(next(iter(folder.documents(file)), None)).keys()
-        has_the_keys = len(keys & known) * 2 > len(keys) or (not defaults and "values" in path.lower())
-        is_inside = not leaves(path) and (chart != "." or "values" in path.lower())
-        if (has_the_keys and (has_the_name or not leaves(path))) or (has_the_name and is_inside):
+        has_the_keys = len(keys & known) * 2 > len(keys) or (not defaults and says_values)
+        is_inside = not leaves(path) and (chart != "." or says_values)
+        fits_by_keys = has_the_keys and (has_the_name or not leaves(path))
+        fits_by_name = has_the_name and is_inside
+        has_a_sign = has_the_name or bool(keys & known)
+        if fits_by_keys or fits_by_name:
             is_likely[file] = True
-        elif "values" in path.lower() or ((has_the_name or keys & known) and file not in pipelines):
+        elif says_values or (has_a_sign and file not in pipelines):
             is_likely[file] = False
     return is_likely
 

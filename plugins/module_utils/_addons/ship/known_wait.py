@@ -24,7 +24,9 @@ def gates(route: Route, hop: Hop) -> list[ClosedGate]:
         return []
     closed = closed_gates(saved)
     others = [gate for gate in closed if not gate.opens_at]
-    if others and not (all(gate.needs_approvers for gate in others) and _has_quorum(hop, saved)):
+    if not all(gate.needs_approvers for gate in others):
+        return []
+    if others and not _has_quorum(hop, saved):
         return []
     timed = [gate for gate in closed if gate.opens_at]
     return [] if not timed or _may_be_bypassed(hop, saved) else timed

@@ -94,7 +94,9 @@ def _keys_by_target(mount: Mapping[str, Any], secret: Mapping[str, Any], known: 
     is_unknown = not keys and known is None and not part
     if is_unknown or secret.get("optional") is True or "subPathExpr" in mount:
         return {str(folder): ""}
-    keys = keys or {key: key for key in ([part] if known is None else known)}
+    if not keys:  # without `items`, each key is a file of the same name
+        names = [part] if known is None else known
+        keys = {name: name for name in names}
     inside = {PurePosixPath(path): key for path, key in keys.items() if PurePosixPath(path).is_relative_to(part)}
     return {str(folder / path.relative_to(part)): key for path, key in inside.items()}
 

@@ -34,7 +34,7 @@ _LOOK_SECONDS = 30.0
 
 @dataclass
 class Findings:
-    """What the trial of a service has shown so far. ``targets``: the data that its migration reaches."""
+    """The results of a service's trial so far. ``targets``: the data that its migration reaches."""
 
     service: str
     targets: Sequence[BackupTarget]
